@@ -162,7 +162,7 @@ void add_change(CLI::App& app, Options& options) {
   app.add_flag("-v,--verbose", options.verbose, "Show the logs of the builds and the scripts");
   add_format(app, options, "Output format; json prints one event per line");
   add_names(app, "--init-volume", "[HOST:]VOLUME", remote.empty_volumes,
-            "Accept that these volumes have lost their data on these hosts, and start with empty ones");
+            "Accept that these volumes have lost their data on these hosts; deletes nothing");
   add_names(app, "--skip-gate", "SERVICE", remote.skipped_gates,
             "Bypass the rolling-update gates of these services");
   add_names(app, "--skip-route-check", "PROXY", remote.skipped_route_checks,

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The restic repository of a backup, and the jobs that use it. The variables are the `env` of a
-# `std.backup.destination`, and BACKUP_NAME.
+# `std.backup.destination`, and BACKUP_NAME. The host sets HERD_EMPTIED_VOLUMES if it records what the volumes hold. Its
+# value names those that have lost nearly all of their files.
 #
 # The jobs of one backup share the directory /runs, which they lock, so they run one at a time.
 umask 077
@@ -35,6 +36,30 @@ readonly locations=/runs/locations # those in which these jobs have used a repos
 readonly has_backed_up=/runs/has-backed-up
 starts_over=''
 
+# Prints each snapshot as a line of JSON, oldest first. The images of databases have no jq.
+list_snapshots() {
+  local json
+  json=$(restic snapshots --json) || exit
+  # shellcheck disable=SC2001 # Bash is slow with long strings
+  sed 's/,{"time":/\n&/g' <<<"$json"
+}
+
+# Reads snapshots, and prints those that a restore may choose by itself.
+select_backups() { grep -vF '"emptied"' || true; }
+
+# Prints the ID of the latest backup, or nothing if there is none.
+find_latest_backup() { list_snapshots | select_backups | sed -n 's/.*"id":"\([0-9a-f]*\)".*/\1/p' | tail -n 1; }
+
+# Prints the ID of a backup, which may be `latest`. Exits if there is no latest one.
+resolve_backup() { # ID
+  local id=$1
+  if [[ $id == latest ]]; then
+    id=$(find_latest_backup) || exit
+  fi
+  [[ -n $id ]] || die "$BACKUP_NAME has no backup \`$1\`"
+  echo "$id"
+}
+
 # Waits for the other jobs of the backup. Afterwards, every other container in the file `containers` has ended.
 wait_for_turn() {
   exec 9>>"$containers"
@@ -59,9 +84,9 @@ remove_stale_locks() {
 }
 
 has_backup() {
-  local snapshots
-  snapshots=$(restic snapshots --json) || exit
-  [[ $snapshots != '[]' ]]
+  local id
+  id=$(find_latest_backup) || exit
+  [[ -n $id ]]
 }
 
 open_repository() {
@@ -75,8 +100,21 @@ open_repository() {
   remove_stale_locks
 }
 
+was_emptied() { [[ -n ${HERD_EMPTIED_VOLUMES-} ]]; }
+
+# Makes a snapshot of what is left of the data. It must neither be the latest backup nor let another one expire.
+save_emptied() { # ARGUMENT...
+  restic backup --host="$BACKUP_NAME" --tag=emptied "$@"
+  echo "volume $HERD_EMPTIED_VOLUMES was emptied, so no backup expires, and a restore uses this one only by its ID"
+}
+
 # Makes a snapshot, and deletes the expired ones.
 save() { # ARGUMENT...
+  if was_emptied; then
+    save_emptied "$@"
+    return
+  fi
+
   restic backup --host="$BACKUP_NAME" "$@"
   touch "$has_backed_up"
   restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
@@ -84,9 +122,9 @@ save() { # ARGUMENT...
 
 # Prints the time of the latest backup, as `herdc deploy --restore` expects it.
 print_backup_time() {
-  local time
-  has_backup || die "$BACKUP_NAME has no backup"
-  time=$(TZ=UTC restic snapshots --compact latest | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
+  local id time
+  id=$(resolve_backup latest)
+  time=$(TZ=UTC restic snapshots --compact "$id" | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
   echo "backup-time $(date -u -d "$time" +%s)"
 }
 

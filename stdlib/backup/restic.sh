@@ -25,19 +25,22 @@ is_empty() { # DIRECTORY
 
 # An earlier version has backed up the marker too.
 latest_backup_has_files() {
-  local count
-  has_backup || return 1
-  count=$(restic ls --json latest |
+  local id count
+  id=$(find_latest_backup) || exit
+  [[ -n $id ]] || return 1
+  count=$(restic ls --json "$id" |
     awk '/"type":"(file|symlink)"/ && !/"path":"\/data\/\.herd-volume/ { ++count } END { print count + 0 }') || exit
   ((count > 0))
 }
 
 back_up() { # FLAG...
-  # Otherwise, the backups of a volume that has lost its data would replace the good ones.
+  # Otherwise, the backups of a volume that has lost its data would replace the good ones. The loss is reported
+  # here unless the host does that, which cannot see the files of a volume with a driver.
   if is_empty /data && [[ -z $starts_over ]]; then
-    ! latest_backup_has_files ||
+    [[ -v HERD_EMPTIED_VOLUMES ]] || ! latest_backup_has_files ||
       die "the volume is empty; stop its service and run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
         "\`herdc run $BACKUP_NAME -- --start-over\`"
+    echo "the volume is empty, so there is nothing to back up"
     return 0
   fi
   save --exclude="/data/$marker" "$@" /data
@@ -46,16 +49,19 @@ back_up() { # FLAG...
 restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
 
 test_latest() {
+  local id
+  id=$(resolve_backup latest)
   trap 'rm -rf /scratch/data' EXIT
-  restore_to latest /scratch
+  restore_to "$id" /scratch
 }
 
 require_empty_volume() { is_empty /data || die "the volume is not empty; stop its service, and move its files away"; }
 
 # The files get their places only when all are there, because a service may start as soon as its volume has any.
 restore() { # [ID]
-  local id=${1:-latest}
+  local id
   require_empty_volume
+  id=$(resolve_backup "${1:-latest}")
   trap 'rm -rf "$staging"' EXIT
   rm -rf "$staging"
   restore_to "$id" "$staging"

@@ -103,15 +103,19 @@ setup() { restore_host incoming; }
 }
 
 @test "a volume that has been emptied is not offered" {
-  write_file "$OWNER/filled/db" "$data"
+  write_db "$data"
+  succeeds db
   rm "$data/table"
-  refuses 'had data, but is now empty' deploy offer_volume "$data"
+  write_file "$data/new"
+  refuses 'has lost nearly all of its files' deploy offer_volume "$data"
 }
 
 @test "a restore that has written nothing is refused" {
   succeeds deploy require_restored "$data"
-  rm "$data/table"
-  refuses 'has written nothing' deploy require_restored "$data"
+  assert_output "restored 1 file with 5 bytes in $data"
+  : >"$data/table"
+  mkdir "$data/directory"
+  refuses 'has written no data' deploy require_restored "$data"
 }
 
 @test "an old copy that someone has deleted is forgotten" {

@@ -34,7 +34,7 @@ setup_file() {
   write_file "$data/table" rows
   deploy "--mount=type=bind,source=$data,target=/data" --mount=target=/extra --env=USER=me
   write_file "$docker_volumes/$(docker fake get db mount./extra)/_data/file" rows
-  guard 'steps() { inspect_role db; record_anonymous_volumes "$REPLY"; record_filled_volumes; }'
+  guard 'steps() { inspect_role db; record_anonymous_volumes "$REPLY"; record_volume_contents; }'
   save_host deployed
 }
 

@@ -198,6 +198,12 @@ TEST_CASE("a restore replaces only what is lost") {
     shop.report_data("h2", "db");
     CHECK_THAT(shop.refusals(), ContainsSubstring("volume rows on h2 has data"));
   }
+  SECTION("it was emptied, and has new files") {
+    shop.report_data("h2", "db");
+    shop.report("h2", "db", Action::keep).emptied = {"rows"};
+    CHECK(shop.refusals() == "");
+    CHECK(shop.steps() == "restore db@h2; switch over db@h2; start db@h2; add fill@h2");
+  }
 }
 
 TEST_CASE("a declared move never leads to an empty volume") {

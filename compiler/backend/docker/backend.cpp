@@ -166,7 +166,7 @@ class Emitter {
           build_container(model_, images_, id, model_.replicas.contains(id) ? repeated : sink_);
       const auto owner = owner_of(id);
       const auto job = model::job_of(model_, service);
-      put_named(job ? job_script(container, job_settings(job, images_)) : service_script(container),
+      put_named(job ? job_script(container, job_settings(model_, job, images_)) : service_script(container),
                 "core/" + service.name + ".sh", owner, service.span);
       if (container.gate && !container.gate->members.empty()) {
         put_named(members_script(container), "core/" + service.name + "-members.sh", owner, service.span);

@@ -94,7 +94,7 @@ std::vector<std::string> on_calendar(const CronSchedule& schedule, const std::st
   return {event(weekdays, days)};
 }
 
-artifact::Lines job_settings(model::JobView job, const image::Contexts& images) {
+artifact::Lines job_settings(const model::Model& model, model::JobView job, const image::Contexts& images) {
   const auto quoted = [](const std::string& text) { return artifact::ShellWord::literal(text).text(); };
   const auto mode = model::mode_of(job);
   artifact::Lines lines(job->span);
@@ -113,6 +113,14 @@ artifact::Lines job_settings(model::JobView job, const image::Contexts& images) 
   }
   if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());
+  }
+  for (const auto service : job.backs_up()) {
+    lines.add(fmt::format("backs_up+=({})", quoted(model[*service].name)),
+              {service.span(), model[*service].span, model::ServiceView(model[*service]).name().span()});
+  }
+  for (const auto volume : job.restores()) {
+    lines.add(fmt::format("restores+=({})", quoted(model[*volume].name)),
+              {volume.span(), model[*volume].span});
   }
   return lines;
 }

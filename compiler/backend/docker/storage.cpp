@@ -113,6 +113,18 @@ void check_access(const ContainerBuilder& builder, VolumeView volume, MountView 
       .with_hint("remove `owner` to give the directory to the user that the service runs as");
 }
 
+/// Adds the notes that tell the script when the loss of a volume's files is no error.
+void add_loss_notes(const ContainerBuilder& builder, VolumeView volume, Directory& directory) {
+  if (volume.transient().exists()) directory.origins.push_back(volume.transient().span());
+  if (volume.transient().is_true()) directory.notes.push_back(ShellWord::literal("transient"));
+  if (model::job_of(builder.model(), builder.service())) return;
+  const auto replication = model::replication_of(builder.model(), *builder.service());
+  if (replication.mode == model::Replication::Mode::replicated) {
+    directory.notes.push_back(ShellWord::literal("replicated"));
+  }
+  if (replication.span.known()) directory.origins.push_back(replication.span);
+}
+
 /// Adds the host directory or the Docker volume `place`. If its owner is known, other users get no access.
 Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount, const Word& place,
                          std::size_t number) {
@@ -153,6 +165,7 @@ Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView
       directory.notes.push_back(ShellWord::literal("previous=" + *action));
       directory.origins.push_back(action.span());
     }
+    add_loss_notes(builder, volume, directory);
     directory.volume = volume->name;
     directory.origins.push_back(volume->span);
   }

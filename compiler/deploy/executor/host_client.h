@@ -173,7 +173,7 @@ class HostClient {
                            const LogHandler& on_progress) const;
   Answer freeze(const DataMove& move) const;
   Answer seal_volumes(const DataMove& move) const;
-  /// Fails if a volume is empty, although its restore job has succeeded.
+  /// Fails if a volume has no data after its restore job. Otherwise, a note gives its files and bytes.
   Answer require_restored(const std::string& storage) const;
   Answer leave_volumes(const DataMove& move) const;
   Answer thaw_volumes(const DataMove& move) const;

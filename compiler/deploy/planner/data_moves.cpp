@@ -242,7 +242,7 @@ class MoveFinder {
     add_restore_without_source(*job, name);
   }
 
-  /// Plans to restore a volume whose host is lost, or which has become empty.
+  /// Plans to restore a volume whose host is lost, or which was emptied.
   void add_restore_without_source(const Service& job, const std::string& name) {
     const auto& host = job.hosts.front();
     const auto* writer = writer_of(cluster_, name, host);
@@ -256,7 +256,7 @@ class MoveFinder {
     if (!recorded.contains(host) && std::ranges::any_of(recorded, is_moved)) {
       return;  // an interrupted deployment has restored it
     }
-    if (has_data(host, name)) {
+    if (has_data(host, name) && !was_emptied(host, service, name)) {
       return refuse(
           fmt::format("volume {} on {} has data\nIf its restore has finished, leave out `--restore`. To "
                       "restore beside that data, which then stays as an old copy, change the volume's path.",
@@ -303,6 +303,12 @@ class MoveFinder {
            std::ranges::any_of(draft_.reports.at(host).all<ContainerReport>(), [&](const auto* container) {
              return std::ranges::count(container->volumes, volume) > 0;
            });
+  }
+
+  /// Returns whether a volume has lost nearly all of its files. The host keeps the remaining ones elsewhere.
+  bool was_emptied(const std::string& host, const Service& writer, const std::string& volume) const {
+    const auto* line = draft_.find<ServiceReport>(host, writer.name);
+    return line != nullptr && std::ranges::count(line->emptied, volume) > 0;
   }
 
   // --- `previous` blocks ---

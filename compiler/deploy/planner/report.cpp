@@ -112,6 +112,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("last_success", line.last_success);
   read("next_run", line.next_run);
   read("abandons", line.abandons);
+  read("emptied", line.emptied);
   read("endpoints", line.endpoints);
   read("blockers", line.blockers);
   read("missing_images", line.missing_images);

@@ -82,7 +82,7 @@ struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
   std::string image, restart_count;
   std::string last_run, last_success, next_run;
-  Strings abandons, endpoints, blockers, missing_images;
+  Strings abandons, emptied, endpoints, blockers, missing_images;
 };
 
 struct ContainerReport : Report {

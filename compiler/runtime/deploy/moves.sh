@@ -10,7 +10,7 @@
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
 import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
-import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
+import host/contents host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
@@ -62,8 +62,12 @@ add_users() {
   done
 }
 
-# require_restored STORAGE: exits if a volume is empty after its restore job has succeeded.
-require_restored() { has_files "$1" || die "$could_not_run" "the restore has written nothing to $1"; }
+# require_restored STORAGE: reports the files and bytes of a volume whose restore job has succeeded. Exits without any.
+require_restored() {
+  describe_restored "$1" || die "$could_not_run" "the restore has written no data to $1"
+  report_list notes "$REPLY"
+  print_report usage "$1"
+}
 
 # seal_volumes OLD_HOST [STORAGE OLD_STORAGE]...: makes the data of incoming volumes durable, and then marks them as
 # complete. The old host and its storage are empty for a restore that has none.
@@ -148,6 +152,7 @@ delete_copy() {
     save_volume_states
     empty_storage "$storage"
   fi
+  forget_contents "$storage"
   change_volume_state "$storage" ''
   save_volume_states
 }

@@ -3,8 +3,8 @@
 #
 # herdc runs send_volume on one host and receive_volume on the other, and connects their standard streams. So the data
 # travels through its two SSH connections, and neither host can log in to the other, or choose the other's arguments.
-import common/apt common/capture common/messages common/paths common/project common/report
-import host/data host/records host/space host/storage host/volume_states
+import common/apt common/capture common/messages common/paths common/report
+import host/contents host/space host/storage host/volume_states
 
 readonly spare_percent=10 # for the data that is written meanwhile, and for rsync's temporary file
 
@@ -26,8 +26,9 @@ print_size() { { du --summarize --block-size=1 -- "$1" 2>/dev/null || true; } | 
 offer_volume() {
   directory_of "$1"
   report_string used "$(print_size "$REPLY")"
-  if grep -qsxF -- "$1" "$owners/$deployment"/filled/* && ! has_files "$1"; then
-    die "$could_not_run" "$1 had data, but is now empty; restore the volume or leave it behind instead of moving it"
+  if was_emptied "$1"; then
+    die "$could_not_run" "$1 has lost nearly all of its files; restore the volume or leave it behind instead of" \
+      "moving it, or first accept the loss with --init-volume"
   fi
   require_rsync
   report_string name size

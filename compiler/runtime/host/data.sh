@@ -37,14 +37,20 @@ find_data() {
   REPLY=$name
 }
 
+# find_plain_directory STORAGE: returns in REPLY the directory of a volume. Fails if only a container can see its files.
+find_plain_directory() {
+  local storage=$1
+  REPLY=$storage
+  [[ $storage != /* ]] || return 0
+  inspect_volumes "$storage" || return 1
+  [[ ${docker_volume[$storage.driver]} == local && -z ${docker_volume[$storage.options]} ]] || return 1
+  REPLY=${docker_volume[$storage.mountpoint]}
+}
+
 # has_files STORAGE: tests whether the storage is not empty. If only a container could see that, it is assumed.
 has_files() {
-  local path=$1
-  if [[ $path != /* ]]; then
-    inspect_volumes "$path" || return 0
-    [[ ${docker_volume[$path.driver]} == local && -z ${docker_volume[$path.options]} ]] || return 0
-    path=${docker_volume[$path.mountpoint]}
-  fi
+  find_plain_directory "$1" || return 0
+  local path=$REPLY
   [[ ! -f $path ]] || return 0
   [[ -n $(find -H "$path" -mindepth 1 -maxdepth 1 ! -name '.herd-volume*' ! -name lost+found -print -quit \
     2>/dev/null) ]]

@@ -6,7 +6,7 @@
 #   services/agent: exists if the host is an agent of this deployment
 #   volumes/NAME    "VOLUME PATH" for each directory or Docker volume that the service has written to
 #   anonymous/NAME  "VOLUME TARGET" for each anonymous volume of the service
-#   filled/NAME     the paths of those of its volumes that held data after the last run
+#   contents/       see contents.sh
 #   states          see volume_states.sh
 #   adopted/NAME    see adoptions.sh
 #   replaced        see adoptions.sh

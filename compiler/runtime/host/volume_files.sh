@@ -10,6 +10,15 @@ has_entry() { [[ -L $1 || -e $1 ]]; }
 # regular file, and the relative PATH has no link.
 read_volume_file() { perl -e "${runtime_files['host/read_volume_file.pl']}" -- "$1" "$2" | accept_lines "$3"; }
 
+# list_volume VOLUME SECONDS: prints the output of list_volume.pl. Fails if that takes longer.
+list_volume() { timeout --kill-after=1 "$2" perl -e "${runtime_files['host/list_volume.pl']}" -- "$1"; }
+
+# count_volume_files VOLUME: prints the number of all regular files and their bytes, without those of herdc.
+count_volume_files() {
+  { (cd -- "$1" && find . \( -path ./lost+found -o -path './.herd-volume*' \) -prune -o -type f -printf '%s\n') ||
+    true; } 2>/dev/null | awk '{ bytes += $1 } END { printf "%.0f %.0f\n", NR, bytes }'
+}
+
 # write_volume_file VOLUME NAME TEXT: replaces an entry of the volume's own directory with a file that has TEXT and a
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.
 write_volume_file() {

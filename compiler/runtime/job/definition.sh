@@ -13,6 +13,8 @@ import service/definition service/description service/image service/inputs servi
 image_source=''   # identifies the source of the image; empty if it is unknown
 timeout_seconds=0 # 0 for no limit
 calendar=()       # the OnCalendar values of a scheduled job
+backs_up=()       # the services of whose data it makes a backup
+restores=()       # the names of the volumes that it fills from a backup
 
 job_directory=''   # see above
 job_key=''         # a hash of what the job does; a job without a schedule runs once for each key

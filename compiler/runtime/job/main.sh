@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
 import common/messages common/outcomes common/paths common/pins common/project common/report
-import job/decision job/definition job/outcomes job/results job/run job/timer
+import job/contents job/decision job/definition job/outcomes job/results job/run job/timer service/contents
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
 import service/settings service/status service/volumes
@@ -26,7 +26,7 @@ Options:
   --images        List the job's image
   --pull          Only fetch that image
   --init-volume=[HOST:]VOLUME
-                  Start with an empty VOLUME after its data on this host has been lost
+                  Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change
@@ -120,6 +120,7 @@ begin_job_changes() {
   require_kept_data
   require_usable_external_data
   create_volumes
+  accept_losses
   remove_outdated_containers
 }
 
@@ -146,6 +147,7 @@ deploy_job() {
     run_job
     conclude_run on_failure
   fi
+  record_volume_contents
   print_service_report "$job_action"
 }
 
@@ -207,7 +209,9 @@ run_job_now() {
   elif ((${#further_args[@]} > 0)); then
     die "$waiting" "job $service is already running"
   fi
+  find_unfilled_volumes
   run_job
+  verify_restore
   conclude_run always
   print_service_report ''
 }
@@ -259,6 +263,7 @@ describe_job_state() {
   report_string last_success "$(print_last_success)"
   report_string next_run "$(print_next_run)"
   report_missing_images
+  report_emptied_volumes
   print_service_report "$job_action"
   if [[ -n ${options[checks]} ]]; then
     check_job_outcomes

@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes job/decision
+import common/messages common/outcomes job/decision service/contents
 import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
 
 # Runs all checks of the job, after decide_job.
 check_job_outcomes() {
   local error
   check_volume_space
+  check_volume_contents
   report_unreferenced_connections
   # Only root can read the secrets.
   [[ $job != once && $job_action == keep && $EUID == 0 ]] || return 0

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
-import host/removal job/definition job/results
+import host/removal job/contents job/definition job/results
 import service/containers service/create service/data_guards service/definition service/gate service/health
 import service/isolation service/lock service/secrets service/settings
 
@@ -24,7 +24,7 @@ lock_run() {
   require_inventory
 }
 
-# Replaces the container with one that has not been started.
+# create_job_container [FLAG...]: replaces the container with one that has not been started.
 create_job_container() {
   local name
   if exists "$service"; then
@@ -36,7 +36,7 @@ create_job_container() {
       remove_container --volumes "$name" # those of a job would pile up
     fi || die "$could_not_run" "cannot remove the previous container $service"
   fi
-  create_container "$service" "${plain_flags[@]}" "--label=org.herdc.job=$job_key" ||
+  create_container "$service" "${plain_flags[@]}" "$@" "--label=org.herdc.job=$job_key" ||
     die "$could_not_run" "failed to create container $service"
   inspect_run
 }
@@ -44,11 +44,13 @@ create_job_container() {
 # Runs the job, or completes a run that has lost its script, and records the result.
 run_job() {
   local status=0
+  local -a run_flags=()
   if [[ $run_state == running ]]; then
     announce_running
   else
     require_only_writer
-    create_job_container
+    emptied_volume_flags run_flags
+    create_job_container "${run_flags[@]}"
     commit_access || die "$could_not_run" "failed to unload the previous firewall rules"
     start_container "$service" || status=$?
     if ((status != 0)); then

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host docker/client docker/containers host/ownership
+import common/messages common/this_host docker/client docker/containers host/ownership service/contents
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
 
@@ -51,5 +51,6 @@ begin_changes() {
   require_kept_data
   require_released_volumes
   create_volumes
+  accept_losses
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
 }

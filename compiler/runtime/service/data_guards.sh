@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
-import common/lists common/messages common/paths common/project docker/containers docker/images
-import host/data host/inventory host/records host/removal host/storage host/volume_states
-import service/anonymous_volumes service/containers service/definition service/description service/image
-import service/inputs service/markers service/options service/secrets service/settings service/volumes
+import common/lists common/messages common/paths docker/containers docker/images
+import host/data host/inventory host/removal host/storage host/volume_states
+import service/anonymous_volumes service/containers service/contents service/definition service/description
+import service/image service/inputs service/markers service/options service/secrets service/settings service/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -152,39 +152,6 @@ find_replaced_container() {
     exists "$service.prev" || return 0
   fi
   exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
-}
-
-# --- Emptied volumes ---
-#
-# A database starts afresh in an empty directory. A running service may empty its volume, so only a stopped one is
-# refused.
-
-# Records which of the volumes hold data.
-record_filled_volumes() {
-  local storage
-  local -a filled=()
-  for storage in "${!writable_volumes[@]}"; do
-    if find_data "$service" "$storage"; then
-      filled+=("$storage")
-    fi
-  done
-  update_record "$deployment/filled/$service" "${filled[@]}"
-}
-
-# Exits if the service is not running, and a volume that had data is empty.
-require_filled_volumes() {
-  local file=$owners/$deployment/filled/$service id=${container_named[$service]-} storage
-  [[ -f $file ]] || return 0
-  if [[ -n $id ]] && is_running "$id"; then
-    return 0
-  fi
-  while IFS= read -r storage; do
-    if [[ -n ${writable_volumes[$storage]-} ]] && ! is_given_up "$storage" &&
-      ! find_data "$service" "$storage"; then
-      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
-        "Restore the data, or use $(init_option "$storage") to start $service with an empty volume"
-    fi
-  done <"$file"
 }
 
 # --- Other writers ---

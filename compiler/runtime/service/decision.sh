@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages docker/containers host/inventory
+import common/messages docker/containers host/inventory service/contents
 import service/adoptable service/changes service/completion service/containers service/data_guards service/description
 import service/gate service/inputs service/isolation service/limits service/names service/network service/options
 import service/outcomes service/phase service/secrets service/settings service/volumes
@@ -97,6 +97,7 @@ decide_for_current() {
   find_names_drift
   find_network_drift "$id"
   find_firewall_drift
+  find_accepted_losses
 
   if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
     action=restart

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
 import common/lists common/messages common/report docker/client docker/images docker/volumes
-import host/data host/storage host/volume_states
+import host/contents host/data host/storage host/volume_states
 import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
 import service/description service/image service/options service/settings service/surge service/volumes
 
@@ -33,9 +33,7 @@ receive_volume_here() {
   if is_listed "$storage" "${restored_storage[@]}"; then
     empty_storage "$storage"
   fi
-  if [[ -z $job ]]; then
-    record_filled_volumes # it may have had data here before
-  fi
+  forget_contents "$storage" # it may have had data here before
   report_string storage "$storage"
   print_report volume "$name"
 }
@@ -59,7 +57,8 @@ name_anonymous_volume() {
   REPLY=$name
 }
 
-# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt.
+# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt. Before a
+# restore, it moves away what a program has written since the volume was emptied.
 require_vacant() {
   local storage=$1 other
   read_volume_states
@@ -73,6 +72,10 @@ require_vacant() {
     return 0
   fi
   [[ ! -f $storage ]] || die "$could_not_run" "$storage is a single file, which cannot move"
+  if is_listed "$storage" "${restored_storage[@]}" && has_files "$storage" && was_emptied "$storage"; then
+    set_files_aside "$storage"
+    report_list notes "keeps the files that were in $storage before its restore in $REPLY"
+  fi
   if [[ $storage == /* ]] || inspect_volumes "$storage"; then
     ! has_files "$storage" ||
       die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \

@@ -40,7 +40,7 @@ Options:
                   Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume=[HOST:]VOLUME
-                  Start with an empty VOLUME after its data on this host has been lost
+                  Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
 import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
-import service/containers service/mounts service/secrets service/settings service/unreferenced service/volumes
+import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
+import service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -11,6 +12,7 @@ check_message='' # why the last command of execute_check has failed
 check_service_outcomes() {
   local id=${id_of[$service]-}
   check_volume_space
+  check_volume_contents
   report_unreferenced_connections
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"

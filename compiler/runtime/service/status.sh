@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
 import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
 import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
 import service/reports service/secrets service/settings service/stop service/volumes
@@ -100,6 +100,7 @@ describe_service() {
     report_blockers
   fi
   report_missing_images
+  report_emptied_volumes
   print_service_report "$action"
   if [[ -n ${options[checks]} ]]; then
     check_service_outcomes

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
 import common/messages common/paths common/report common/waiting docker/containers
-import host/adoptions host/removal host/timers
+import host/adoptions host/removal host/timers service/contents
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
 import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
@@ -292,7 +292,7 @@ commit_action() {
   record_applied_settings "$id" || log_error "cannot write to $state_root/state"
   record_volumes rename
   record_anonymous_volumes "$id"
-  record_filled_volumes
+  record_volume_contents
   report_process "$id"
   print_service_report "$action"
 }

@@ -13,6 +13,8 @@ import service/options service/settings
 #   owner, mode   for a new one; the mode is 0755 if the compiler does not know the container's user
 #   is_writable   `yes` unless it is mounted read-only
 #   is_exclusive  `yes` unless containers from outside the deployment may write to it
+#   is_transient  `yes` if it may become empty in normal operation
+#   is_replicated `yes` if the other instances of the service can fill it again
 #   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
 #   giver         the other service that its marker names, if --allow-data-change hands it over
 #   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
@@ -36,6 +38,7 @@ declare_volume() {
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
     [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
+    [is_transient]='' [is_replicated]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -43,6 +46,7 @@ declare_volume() {
       volume=*) fields[name]=${note#*=} ;;
       read-only) fields[is_writable]='' ;;
       other-writers) fields[is_exclusive]='' ;;
+      transient | replicated) fields[is_$note]=yes ;;
       shared=*) fields[writers]=${note#*=} ;;
       previous=*) fields[previous]=${note#*=} ;;
       mounted=*) fields[mount_point]=${note#*=} ;;

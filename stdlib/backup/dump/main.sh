@@ -59,8 +59,8 @@ back_up() {
   await_server
   count_tables >table-count
   # Otherwise, the backups of a server that has lost its data would replace the good ones.
-  if [[ $(<table-count) == 0 && -z $starts_over ]] && has_backup; then
-    previous=$(restic dump latest /dump/table-count)
+  if [[ $(<table-count) == 0 && -z $starts_over ]] && ! was_emptied && has_backup; then
+    previous=$(restic dump "$(find_latest_backup)" /dump/table-count)
     [[ $previous == 0 ]] ||
       die "$BACKUP_SERVER has no tables; run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
         "\`herdc run $BACKUP_NAME -- --start-over\`"
@@ -79,13 +79,15 @@ load() {
 }
 
 test_latest() { # SERVER_FLAG...
+  local id
+  id=$(resolve_backup latest)
   # The dump has the results of these scripts.
   rm -rf /docker-entrypoint-initdb.d/*
   install -d -m 0755 /scratch
   (umask 022 && cd / && run_scratch "$@") &>/tmp/scratch.log 9>&- &
   log_in_scratch
   await_server "$!"
-  load latest
+  load "$id"
 }
 
 is_in_volume() { # PATH
@@ -99,7 +101,7 @@ is_in_volume() { # PATH
 }
 
 recover() { # SERVER_FLAG...
-  local server directory
+  local server directory id
   directory=$(data_directory "$@")
   is_in_volume "$directory" ||
     die "the restored data would be in $directory, which is not in a volume of $BACKUP_SERVER; for MySQL and MariaDB," \
@@ -107,12 +109,13 @@ recover() { # SERVER_FLAG...
   # A second server would damage the data of one that is running.
   [[ -z $(find "$directory" ! -type d ! -name '.herd-volume*' 2>/dev/null | head -n 1) ]] ||
     die "the volume of $BACKUP_SERVER is not empty; use \`herdc deploy --restore\`"
+  id=$(resolve_backup latest)
   rm -rf /docker-entrypoint-initdb.d/*
   (umask 022 && cd / && run_server "$@") &>/tmp/scratch.log 9>&- &
   server=$!
   log_in 127.0.0.1
   await_server "$server"
-  load latest
+  load "$id"
   kill "$server"
   wait "$server"
 }
@@ -131,6 +134,7 @@ restore() { # [ID] [--replace]
   [[ $count == 0 || -n $replaces ]] ||
     die "$BACKUP_SERVER has tables; to replace its databases, stop its clients and run" \
       "\`herdc run $BACKUP_NAME-restore -- $id --replace\`"
+  id=$(resolve_backup "$id")
   load "$id"
 }
 

@@ -1,7 +1,7 @@
 # The built-in gate of an ensemble without a gate program. Files say which member is sick, and which is the leader.
 start_light_hosts ops100 ops110 ops120
 declare_in_project <<'END'
-volume state { host_path = "/srv/state" }
+volume state { host_path = "/srv/state", transient = true }
 
 service member from small {
   on          = ops

@@ -10,7 +10,7 @@ change cluster.herd 'hermetic    = true' 'hermetic    = true
     queue   = { command = "test ! -e /www/stuck || sleep 1000", timeout = 5s }
   }'
 declare_in_project <<'END'
-volume data { host_path = "/srv/disk/data" }
+volume data { host_path = "/srv/disk/data", transient = true }
 volume cache {}
 
 service db from small {

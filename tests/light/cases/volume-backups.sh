@@ -1,4 +1,4 @@
-# std.backup.files with the real restic: killed runs, a volume that is a mount point, and another key.
+# std.backup.files with the real restic: killed runs, a volume that is a mount point, another key, and an emptied one.
 use_library <<END
 cluster e2e {}
 machines ops { hosts = "ops100", address = "$network.100" }
@@ -31,8 +31,10 @@ run_job copy
 log "an emptied mount point is not backed up, but restored"
 refused "the volume is not empty" herdc run copy-restore
 on ops100 rm /srv/uploads/2026/note
-refused "the volume is empty" herdc run copy
+run_job copy
+assert_output "volume uploads has lost nearly all files" "there is nothing to back up"
 run_job copy-restore
+assert_output "restored 1 file with 9 bytes in /srv/uploads"
 assert_restored
 
 log "a new disk keeps its own marker, also if an earlier version has backed up another one"
@@ -122,7 +124,10 @@ on ops100 sh -c 'rm -r /srv/backups2/copy/*'
 refused "unreachable or gone" herdc run copy
 run_job copy -- --start-over
 on ops100 rm /srv/uploads/2026/note
-refused "the volume is empty" herdc run copy
-run_job copy -- --start-over
+refused "volume uploads has lost nearly all files" herdc status
+deploy --init-volume uploads
 run_job copy
 run_job copy-test
+expect 0 workstation herdc status
+
+sections emptied

@@ -9,7 +9,7 @@ change cluster.herd '  webhook = key["webhook"]' '  webhook = key["webhook"], in
 # This check needs the database and the cache. Nine connections to those every 2 s would occupy half a CPU.
 change cluster.herd 'interval = 2s, to = web.ports.http, check = "/health"' 'to = web.ports.http, check = "/"'
 cat >>"$source/cluster.herd" <<'END'
-volume orders { host_path = "/srv/orders" }
+volume orders { host_path = "/srv/orders", transient = true }
 job invoices {
   image    = app
   on       = "ops120"

@@ -129,7 +129,8 @@ for job in copy-{near,far}; do
   expect 0 workstation herdc run "$job-test"
   refused "job $job-restore failed" herdc run "$job-restore"
   on ops110 rm /srv/files/note
-  refused "job $job failed" herdc run "$job"
+  expect 0 workstation herdc run "$job"
+  assert_output "has lost nearly all files"
   expect 0 workstation herdc run "$job-restore"
   assert_equal "the file" $'precious\n1234:5678' \
     "$(on ops110 sh -c 'cat /srv/files/note; stat --format %u:%g /srv/files/note')"

@@ -7,7 +7,7 @@ cat >"$source/cluster.herd" <<END
 cluster e2e { debian_tag = "${base_tags[0]}" }
 machines ops { hosts = "ops[100..120 step 10]", address = "$network.\\(host.number)", ssh { user = "admin" } }
 image tools { base = std.debian.base, steps = [{ run = "true" }] }
-volume state { host_path = "/srv/state" }
+volume state { host_path = "/srv/state", transient = true }
 service member {
   image = tools, on = ops, memory = 64MiB, cpus = 1, init = true, args = ["sleep", "infinity"]
   env { VERSION = "v1" }

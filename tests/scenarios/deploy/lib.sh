@@ -128,7 +128,7 @@ list_files() {
     for directory; do
       if [ -e "$directory" ]; then
         find "$directory" -ignore_readdir_race -path "/disk/ssd/*/zookeeper/*" -prune -o \
-          ! -type d -printf "%p %s %T@ %l\n"
+          -path "/var/lib/herd/owners/*/contents" -prune -o ! -type d -printf "%p %s %T@ %l\n"
       else
         echo "$directory absent"
       fi

@@ -93,6 +93,10 @@ class Mover {
     rollout_.progress.tell(attempt_.step, Event::progress(activity));
   }
 
+  void show_notes(const Answer& answer) const {
+    for (const auto& note : answer.notes) rollout_.progress.note(move_.to, note);
+  }
+
   /// Turns a waiting answer into a failure, where repeating the step in a later round would not help.
   static Answer as_failure(Answer answer, const std::string& reason) {
     if (answer.is_waiting()) answer = Answer::failure(reason + ":\n" + answer.log);
@@ -104,6 +108,7 @@ class Mover {
   Answer receive(DataMove::Volume& volume) const {
     const auto answer = new_host_.receive(volume);
     if (answer.ok()) volume.storage = answer.text;
+    show_notes(answer);
     return answer;
   }
 
@@ -226,7 +231,9 @@ class Mover {
       }
     }
     for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
-      if (auto answer = new_host_.require_restored(volume.storage); !answer.ok()) return answer;
+      const auto answer = new_host_.require_restored(volume.storage);
+      if (!answer.ok()) return answer;
+      show_notes(answer);
     }
     return Answer::success();
   }

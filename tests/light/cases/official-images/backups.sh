@@ -36,6 +36,19 @@ for service in db maria; do
 done
 assert_equal "the other database" 7 "$(in_db 'SET ROLE reader; SELECT * FROM more' "dbname='the other=one'")"
 
+log "a server that Docker has started from scratch does not make the latest backup"
+on ops100 sh -c 'docker stop db maria && find /srv/db /srv/maria -mindepth 1 -delete && docker start db maria'
+for service in db maria; do
+  wait_for 120 "$service" "in_$service" 'CREATE TABLE notes (note text)' # as a client does
+  run_job "$service-backup"
+  assert_output "volume data-$service was emptied, so no backup expires"
+done
+refused "volume data-db has lost nearly all files" herdc status
+assert_output "volume data-maria has lost nearly all files"
+deploy --restore data-db,data-maria
+assert_notes db
+assert_notes maria
+
 log "a deployment restores the dumps into new volumes"
 change cluster.herd '"/srv/\(name)"' '"/srv/new/\(name)"'
 deploy --restore data-db,data-maria
