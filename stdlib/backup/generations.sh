@@ -25,7 +25,7 @@ select_generation() { # GENERATION
 }
 
 # Reads snapshots, and prints those that a restore may choose by itself.
-select_backups() { grep -vF '"generation-marker"' || true; }
+select_backups() { grep -vF -e '"generation-marker"' -e '"emptied"' || true; }
 
 print_ids() { sed -n 's/.*"id":"\([0-9a-f]*\)".*/\1/p'; } # of the snapshots that it reads
 

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The restic repository of a backup, and the jobs that use it. The variables are the `env` of a
-# `std.backup.destination`, and BACKUP_NAME.
+# `std.backup.destination`, and BACKUP_NAME. The host sets HERD_EMPTIED_VOLUMES if it records what the volumes hold. Its
+# value names those that have lost nearly all of their files.
 #
 # The jobs of one backup share the directory /runs, which they lock, so they run one at a time.
 umask 077
@@ -78,8 +79,21 @@ open_repository() {
   remove_stale_locks
 }
 
+was_emptied() { [[ -n ${HERD_EMPTIED_VOLUMES-} ]]; }
+
+# Makes a snapshot of what is left of the data. It must neither be the latest backup nor let another one expire.
+save_emptied() { # ARGUMENT...
+  restic backup --host="$BACKUP_NAME" --tag=emptied "$@"
+  echo "volume $HERD_EMPTIED_VOLUMES was emptied, so no backup expires, and a restore uses this one only by its ID"
+}
+
 # Makes a snapshot, and deletes the expired ones.
 save() { # ARGUMENT...
+  if was_emptied; then
+    save_emptied "$@"
+    return
+  fi
+
   restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@"
   require_current_generation # it may have been raised meanwhile
   touch "$has_backed_up"

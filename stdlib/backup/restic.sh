@@ -37,11 +37,13 @@ latest_backup_has_files() {
 }
 
 back_up() { # FLAG...
-  # Otherwise, the backups of a volume that has lost its data would replace the good ones.
+  # Otherwise, the backups of a volume that has lost its data would replace the good ones. The loss is reported
+  # here unless the host does that, which cannot see the files of a volume with a driver.
   if is_empty /data && [[ -z $starts_over ]]; then
-    ! latest_backup_has_files ||
+    [[ -v HERD_EMPTIED_VOLUMES ]] || ! latest_backup_has_files ||
       die "the volume is empty; stop its service and run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
         "\`herdc run $BACKUP_NAME -- --start-over\`"
+    echo "the volume is empty, so there is nothing to back up"
     return 0
   fi
   save --exclude="/data/$marker" "$@" /data

@@ -118,6 +118,14 @@ artifact::Lines job_settings(const model::Model& model, model::JobView job, cons
   if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());
   }
+  for (const auto service : job.backs_up()) {
+    lines.add(fmt::format("backs_up+=({})", quoted(model[*service].name)),
+              {service.span(), model[*service].span, model::ServiceView(model[*service]).name().span()});
+  }
+  for (const auto volume : job.restores()) {
+    lines.add(fmt::format("restores+=({})", quoted(model[*volume].name)),
+              {volume.span(), model[*volume].span});
+  }
   return lines;
 }
 

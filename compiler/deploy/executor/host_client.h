@@ -178,7 +178,7 @@ class HostClient {
                            const LogHandler& on_progress) const;
   Answer freeze(const DataMove& move) const;
   Answer seal_volumes(const DataMove& move) const;
-  /// Fails if a volume is empty, although its restore job has succeeded.
+  /// Fails if a volume has no data after its restore job. Otherwise, a note gives its files and bytes.
   Answer require_restored(const std::string& storage) const;
   /// Makes a job without a schedule pending if it has succeeded at or after a time, in seconds since 1970.
   Answer forget_runs(const Service& job, std::int64_t since) const;

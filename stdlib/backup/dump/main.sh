@@ -60,7 +60,7 @@ back_up() {
   start=$(date -u '+%F %T') # the dump lacks what is written after its start
   count_tables >table-count
   # Otherwise, the backups of a server that has lost its data would replace the good ones.
-  if [[ $(<table-count) == 0 && -z $starts_over ]] && has_backup; then
+  if [[ $(<table-count) == 0 && -z $starts_over ]] && ! was_emptied && has_backup; then
     previous=$(restic dump "$(find_latest_backup)" /dump/table-count)
     [[ $previous == 0 ]] ||
       die "$BACKUP_SERVER has no tables; run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
