@@ -132,7 +132,7 @@ struct DataMove {
   Names lost_hosts = {};      ///< those that do not know yet that their copies are outdated
   bool is_committed = false;  ///< an interrupted deployment has already marked the old copy
   std::map<std::string, std::vector<Client>> clients = {};  ///< by their host
-  std::vector<Migration> migrations = {};  ///< those that a restore may make pending
+  std::vector<Migration> migrations = {};                   ///< those that a restore may make pending
 
   bool is_restore() const;
   bool has_old_copy() const;
