@@ -35,6 +35,13 @@ class Hostile(Import):
         self.assert_code(self.herdc("fmt", "--check", "project/cluster.herd"), 0)
 
 
+class Census(Hostile):
+    def test_a_running_container_does_not_complete(self):
+        self.assert_code(self.host({"RestartPolicy": {"Name": "no"}}), 0)
+        self.assertRegex(self.text(), 'restart += "no"')
+        self.assertNotIn("completes", self.text())
+
+
 class Syntax(Hostile):
     def test_a_string_stays_a_string(self):
         text = f'"\\(evil)\u2028\u202e\r\n}}\n{SECRET}\n#'

@@ -69,7 +69,7 @@ class ProblemFinder {
       add(row, "unknown", "it cannot be examined: " + differences).is_warning = !is_selected(row);
     } else if (!row.is_healthy && row.is_job && !is_idle(row)) {
       const auto message =
-          fmt::format("its state is `{}`; see `herdc logs {1}`, and repeat it with `herdc run {1}`",
+          fmt::format("its state is `{0}`; see `herdc logs {1}`, and repeat it with `herdc run {1}`",
                       row.health, row.declaration);
       const auto* job = scope_.cluster.find_service(row.declaration);
       // The caller of a manual job has seen it fail, and it may never be meant to run again.
