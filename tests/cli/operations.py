@@ -89,13 +89,13 @@ class Rollback(History):
         self.rollback("--to", self.history()[2]["id"])
         self.assertIn("--memory=67m", self.script())
 
-    def test_a_dry_run_and_a_deployment_without_changes_are_not_recorded(self):
+    def test_a_dry_run_is_not_recorded_and_a_deployment_without_changes_is_no_version(self):
         self.deploy_memory(65)
         self.deploy_memory(66)
         self.deploy()
         self.rollback("--dry-run")
         self.assert_no_change()
-        self.assertEqual([entry["result"] for entry in self.history()], ["succeeded"] * 2)
+        self.assertEqual([bool(entry["sources"]) for entry in self.history()], [True, True, False])
 
     def test_after_a_failure_the_last_success_is_restored(self):
         self.deploy_memory(65)
