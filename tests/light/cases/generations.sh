@@ -19,7 +19,8 @@ job migrate {
   before     = [web]
 }
 END
-} | use_library
+} >"$WORK/project.herd"
+use_library <"$WORK/project.herd"
 start_light_hosts ops100 ops110
 on workstation git init --quiet
 start_sftp_server
