@@ -77,7 +77,8 @@ class Isolation(Case):
         self.isolate_example("database")
         expected = {
             "etcd": "", "cache": "", "cache-backup": "", "db": "etcd:2379", "db-backup": "db:8432",
-            "db-first-backup": "db:8432", "migrate": "db:5432", "web": "cache:6379 db:5432",
+            "db-first-backup": "db:8432", "db-backup-fallback": "db:8432", "migrate": "db:5432",
+            "web": "cache:6379 db:5432",
             "edge": "db:5432 db:8008 web.surge:61000-65535 web:8000", "alerts-alertmanager": "",
             "alerts-prometheus": "alerts-alertmanager:9093 alerts-node:9100 db:8008 etcd:2381",
         }

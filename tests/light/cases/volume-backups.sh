@@ -39,7 +39,7 @@ log "a new disk keeps its own marker, also if an earlier version has backed up a
 repository=(--no-cache --repo=/backups --password-file=/run/secrets/key-first)
 marker=$(on ops100 cat /srv/uploads/.herd-volume)
 write_file ops100 /srv/uploads/.herd-volume <<<'e2e other ops110'
-expect 0 workstation herdc exec --rm copy -- restic "${repository[@]}" backup --host=copy /data
+expect 0 workstation herdc exec --rm copy -- restic "${repository[@]}" backup --host=copy --tag=generation-1 /data
 on ops100 umount /srv/uploads
 new_disk
 deploy --only copy-restore --init-volume uploads

@@ -19,5 +19,6 @@ assert_writes_on ops120
 log "the backups continue"
 sql 'DROP TABLE bulk'
 expect 0 workstation herdc run uploads-backup
-assert_equal "the number of backups" "$(($(count_snapshots ops110) + 1))" "$(count_snapshots ops120)"
+# The move has added the marker of a generation.
+assert_equal "the number of snapshots" "$(($(count_snapshots ops110) + 2))" "$(count_snapshots ops120)"
 expect 0 workstation herdc run db-test-restore
