@@ -252,8 +252,9 @@ class Mover {
   Answer forget_newer_migrations() const {
     for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
       const auto time = rollout_.backup_times[volume.name];
-      if (auto answer = forget_migrations(move_.migrations, time, rollout_.hosts); !answer.ok())
+      if (auto answer = forget_migrations(move_.migrations, time, rollout_.hosts); !answer.ok()) {
         return answer;
+      }
     }
     return Answer::success();
   }
