@@ -160,3 +160,20 @@ check_snippet() { # CODE STATUS TEXT
     work=$FAKE; echo 1.0 >"$work/x"; edit x '{b: ., a: 2}'; digest_of x . | 0 | 81103aa69250ea56e887eaab3cd9bf36
 END
 }
+
+check_unwritable() { # CODE
+  new_host
+  stub mv 'return 1'
+  run_bash launcher/http "make_work_directory; trap 'rm -r \"\$work\"' EXIT; id=web; api() { status=404; }
+    echo 1 >\"\$work/live\"
+    if $1; then echo 'went on with the previous state'; fi"
+  assert_status 2
+  assert_output 'cannot write to the temporary directory'
+}
+
+@test "a state that cannot be stored stops the launcher, even in a condition" {
+  each_row check_unwritable <<'END'
+    fetch live /path
+    edit live .+1
+END
+}
