@@ -68,7 +68,7 @@ check_change() {
   local code clock=0 volume=$BATS_TEST_TMPDIR/$BASHPID
   mkdir "$volume"
   for code in "$1" "$2"; do
-    cd "$volume"
+    cd "$volume" || exit
     eval "$code"
     run_bash host/contents 'load_project; record_contents "$1" rows "$2"; echo "${contents[state]}"' \
       "$volume" "${4:-single}"
