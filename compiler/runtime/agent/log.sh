@@ -31,7 +31,8 @@ add_restart() {
 finish() {
   trap - EXIT
   if [[ $mode == up ]] && ((${#changes[@]} > 0)); then
-    sync -f "$state_root" "$system_root/etc" 2>/dev/null || sync # an old agent's sync has no options
+    # An old agent's sync has no options.
+    sync -f "$state_root" "$system_root/etc" 2>/dev/null || sync || die "$failed" "cannot write the changes to the disk"
   fi
   exit "$1"
 }
