@@ -83,7 +83,7 @@ was_emptied() { [[ -n ${HERD_EMPTIED_VOLUMES-} ]]; }
 
 # Makes a snapshot of what is left of the data. It must neither be the latest backup nor let another one expire.
 save_emptied() { # ARGUMENT...
-  restic backup --host="$BACKUP_NAME" --tag=emptied "$@"
+  restic backup --host="$BACKUP_NAME" --tag="emptied,$(generation_tag)" "$@"
   echo "volume $HERD_EMPTIED_VOLUMES was emptied, so no backup expires, and a restore uses this one only by its ID"
 }
 
