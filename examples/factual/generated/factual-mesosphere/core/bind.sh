@@ -36,7 +36,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    registry.example.com:5000/bind:5c6668b22e440212ef28e374cbc3bbe6
+    registry.example.com:5000/bind:4d11798ee00a4839f81bdb07dd475090
   )
   host_network_ports=(
     53/tcp

@@ -38,7 +38,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    registry.example.com:5000/tftp:7c8cabe8146ce5ab07cf9e7f68b31067
+    registry.example.com:5000/tftp:eb63a5d75f1666bbe55af0535cfb2e56
   )
   host_network_ports=(
     8069/tcp

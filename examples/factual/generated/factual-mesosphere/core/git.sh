@@ -38,7 +38,7 @@ definition() {
     --env=REPOSITORY=git@git.example.com:ops/cluster.git
     --env=SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/git,target=/etc/hosts'
-    registry.example.com:5000/nginx-git:63872fd63f1b078d4ec09aa6d4236572
+    registry.example.com:5000/nginx-git:2f70bd490b812715c0ddd63792e6282b
   )
   host_names=(
     ops100:10.0.0.100

@@ -35,7 +35,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:b2599ce2badb0dac52f9371d56b5eafe
+    registry.example.com:5000/kea:c49872484ddda77b0265195913b4328f
   )
   host_network_ports=(
     67/udp

@@ -86,7 +86,7 @@ leader_check=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/data/mesos/workdir 5050:5050 0750 volume=mesos-workdir
+  directory /disk/ssd/data/mesos/workdir 5050:5050 0750 replicated volume=mesos-workdir
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

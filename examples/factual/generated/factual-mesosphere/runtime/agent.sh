@@ -77,9 +77,14 @@ add_restart() {
   fi
 }
 
-# finish STATUS: exits deliberately. The script's EXIT trap reports any other exit with log_failed_step.
+# finish STATUS: writes the changes to the disk, and exits deliberately. The script's EXIT trap reports any other exit
+# with log_failed_step.
 finish() {
   trap - EXIT
+  if [[ $mode == up ]] && ((${#changes[@]} > 0)); then
+    # An old agent's sync has no options.
+    sync -f "$state_root" "$system_root/etc" 2>/dev/null || sync || die "$failed" "cannot write the changes to the disk"
+  fi
   exit "$1"
 }
 
@@ -185,7 +190,7 @@ add_runtime_file agent/private_files.sh <<'END_OF_RUNTIME_FILE'
 # The agent also has the logins of the registries in docker/config.json.
 #
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
-import agent/log agent/values common/logins common/messages common/paths common/this_host
+import agent/log agent/values common/files common/logins common/messages common/paths common/this_host
 
 readonly private=$state_root/agent
 own_files=(secrets env-secrets environment docker) # those of the agent itself, which are rolled back together
@@ -344,12 +349,7 @@ install_private() {
       verb=update && request_restart "$path"
     fi
     begin_private_change "$verb" "$path" || continue
-    mkdir -p "$(dirname "$private/$path")"
-    rm -rf "$private/new"
-    print_private "$path" >"$private/new"
-    chmod 0444 "$private/new"
-    sync "$private/new"
-    mv -T "$private/new" "$private/$path"
+    replace_file "$private/$path" 0444 print_private "$path"
   done < <(printf '%s\n' "${!private_sources[@]}" "${!private_texts[@]}" | sort)
 }
 
@@ -381,7 +381,7 @@ install_app_secrets() {
 # Removes the agent's unused files. Also sets `private_changed` if an earlier run has not finished its change.
 remove_unused_own_files() {
   remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
-  if [[ -d $private/previous ]]; then
+  if has_previous_agent_files; then
     private_changed=yes
   fi
 }
@@ -404,20 +404,38 @@ install_agent_files() {
   fi
 }
 
-accept_agent_files() { rm -rf "$private/previous"; }
+# Tests whether the agent's own files have changed since it last stayed up.
+has_previous_agent_files() { [[ -d $private/previous ]]; }
 
-# Restores the files that the agent last ran with. Fails if they have not changed.
+# Deletes the previous files. They are renamed first, because a later rollback would take a part of them for the whole.
+accept_agent_files() {
+  has_previous_agent_files || return 0
+  rm -rf "$private/new" && mv -T "$private/previous" "$private/new" && rm -rf "$private/new"
+}
+
+# Restores the files that the agent last ran with. If that fails, logs an error and keeps them for the next rollback.
 restore_agent_files() {
   local name
-  [[ -d $private/previous ]] || return 1
   for name in "${own_files[@]}"; do
-    rm -rf "${private:?}/$name"
-    if [[ -e $private/previous/$name ]]; then
-      cp -a "$private/previous/$name" "$private/"
+    if ! restore_agent_file "$name"; then
+      log_error "cannot roll back $private/$name (see the error above); the previous files are in $private/previous"
+      return 1
     fi
   done
-  accept_agent_files
-  log_error "rolled back to the previous secrets and variables"
+  { sync -f "$private" && accept_agent_files; } || log_error "cannot remove the backup of the files in $private"
+}
+
+# restore_agent_file NAME: the present file or directory stays until the copy of the previous one is complete.
+restore_agent_file() {
+  local name=$1
+  if [[ ! -e $private/previous/$name ]]; then
+    rm -rf "${private:?}/$name"
+  else
+    rm -rf "$private/new" &&
+      cp -a "$private/previous/$name" "$private/new" &&
+      rm -rf "${private:?}/$name" &&
+      mv -T "$private/new" "$private/$name"
+  fi
 }
 END_OF_RUNTIME_FILE
 

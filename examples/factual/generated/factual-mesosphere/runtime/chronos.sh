@@ -100,7 +100,8 @@ fetch_jobs() {
 
 # Reads the job from the last list. Its description holds the launch record.
 engine_fetch() {
-  query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live"
+  query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live" ||
+    abort "$failed" "cannot process the state of $id"
   load live --arg cluster "$cluster" '(.description | parse_record | record_variables) + {exists: (. != null),
     marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)}'
 }
@@ -297,9 +298,9 @@ last_task() {
   local master
   for master in ${masters//,/ }; do
     limit_download curl --disable --silent --fail --globoff --max-time 10 \
-      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
-      query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
-        | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" || continue
+    query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
+      | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
   done
   return 0
 }

@@ -175,7 +175,7 @@ redact_report() {
 # read_captured PREFIX: sets `captured_reports` and `captured_log` from the files PREFIX.reports and PREFIX.log. Lines
 # that are not reports move to the log.
 read_captured() {
-  local prefix=$1 line text
+  local prefix=$1 line text other_lines=''
   local -a parts
   captured_reports=''
   while IFS= read -r line; do
@@ -183,13 +183,13 @@ read_captured() {
       redact_report "$line"
       captured_reports+=$REPLY$'\n'
     else
-      printf '%s\n' "$line" >>"$prefix.log"
+      other_lines+=$line$'\n'
     fi
   done <"$prefix.reports"
 
   mapfile -d '' parts <"$prefix.log" # drops NUL bytes
   printf -v text %s "${parts[@]}"
-  redact "$text"
+  redact "$text$other_lines"
   captured_log=$REPLY
 }
 
@@ -373,20 +373,43 @@ has_contents() {
   fi
 }
 
-# write_durably FILE MODE TEXT: replaces a file with TEXT and a newline, so that a power failure leaves either the old
-# or the new contents. Creates a missing directory.
-write_durably() {
-  local file=$1 mode=$2 text=$3
+# replace_file FILE MODE COMMAND...: replaces a file with the output of a command, so that a failure or a power failure
+# leaves either the old or the new contents. Creates a missing directory. The command runs in a subshell. Until the new
+# file has its mode, only its owner can open it.
+replace_file() {
+  local file=$1 permissions=$2
   local directory=${file%/*}
   local temporary=$directory/.herd-new.$$
   if [[ ! -d $directory ]]; then
     install -d -m 0755 -- "$directory" || return
   fi
-  printf '%s\n' "$text" >"$temporary" &&
-    chmod "$mode" "$temporary" &&
+  remove_abandoned_files "$directory"
+
+  if (umask 077 && "${@:3}" >"$temporary") &&
+    chmod "$permissions" "$temporary" &&
     sync -- "$temporary" &&
-    mv -T -- "$temporary" "$file" &&
+    mv -T -- "$temporary" "$file"; then
     sync -- "$directory"
+  else
+    rm -f -- "$temporary"
+    return 1
+  fi
+}
+
+# remove_abandoned_files DIRECTORY: deletes the temporary files of processes that were killed in replace_file.
+remove_abandoned_files() {
+  local file
+  for file in "$1"/.herd-new.*; do
+    if [[ -f $file ]] && ! kill -0 "${file##*.}" 2>/dev/null; then
+      rm -f -- "$file"
+    fi
+  done
+}
+
+# write_durably FILE MODE TEXT: like replace_file, with TEXT and a newline.
+write_durably() {
+  local file=$1 mode=$2 text=$3
+  replace_file "$file" "$mode" printf '%s\n' "$text"
 }
 
 # overwrite FILE TEXT: changes a file that a container has mounted, which would not see a renamed one. The new contents
@@ -407,6 +430,47 @@ replace_link() { ln -sfn -- "$1" "$2.herd-new" && rename_entry "$2.herd-new" "$2
 
 # print_files FILE...: prints those of the files that exist.
 print_files() { cat -- "$@" 2>/dev/null || true; }
+END_OF_RUNTIME_FILE
+
+# ==== common/flush.sh =================================================================================================
+add_runtime_file common/flush.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Write barriers. A script that has changed something calls one before it reports that, so that a power failure cannot
+# undo it. A script that changes nothing calls none. docker/flush.sh adds the barriers for Docker's files.
+import common/messages common/paths
+
+readonly max_files_to_fsync=100 # each takes a commit of the journal, so more are slower than their whole file system
+
+# flush_file_systems PATH...: writes the file systems of those paths that are directories to the disk, or exits. That
+# takes long if another program has written much to one of them.
+flush_file_systems() {
+  local path
+  local -a paths=()
+  for path in "$@"; do
+    if [[ -d $path && -r $path ]]; then
+      paths+=("$path")
+    fi
+  done
+  ((${#paths[@]} > 0)) || return 0
+  sync --file-system -- "${paths[@]}" || die "$failed" "cannot write the changes to the disk"
+}
+
+# flush_host_files [PATH...]: does that for herdc's files on this host, the configuration of the system, and the PATHs.
+flush_host_files() { flush_file_systems "$state_root" "$system_root/etc" "$generated_directory" "$@"; }
+
+# flush_trees PATH...: writes files, or directories with their contents, to the disk, or exits. Unless they are many,
+# this does not wait for the data of other programs.
+flush_trees() {
+  local listing
+  local -a paths
+  listing=$(find "$@" -type f -o -type d) || die "$failed" "cannot list $*"
+  mapfile -t paths <<<"$listing"
+  if ((${#paths[@]} > max_files_to_fsync)); then
+    flush_file_systems "$@"
+  else
+    sync -- "${paths[@]}" || die "$failed" "cannot write $* to the disk"
+  fi
+}
 END_OF_RUNTIME_FILE
 
 # ==== common/lists.sh =================================================================================================
@@ -538,9 +602,7 @@ log() { print_line "${log_prefix:+$log_prefix: }$*"; }
 # log_waiting WORD...: prints "waiting WORD..." on the standard error, or on HERD_PROGRESS if that is a pipe. herdc
 # shows such a line at once, and the rest of a log only after the script has ended.
 log_waiting() {
-  if [[ -p ${HERD_PROGRESS-} ]]; then
-    print_line "waiting $*" >>"$HERD_PROGRESS"
-  else
+  if [[ ! -p ${HERD_PROGRESS-} ]] || ! print_line "waiting $*" >>"$HERD_PROGRESS"; then
     print_line "waiting $*" >&2
   fi
 }
@@ -593,6 +655,13 @@ report_check() {
     fi
   fi
   print_report check "$resource"
+}
+
+# report_forecast SERVICE NAME SUBJECT MESSAGE: reports a failed check that only announces a future problem. It fails
+# the status, but not a deployment.
+report_forecast() {
+  report_flag is_forecast
+  report_check "$@"
 }
 
 # report_note SERVICE NAME SUBJECT MESSAGE: reports a finding that fails neither the status nor a deployment.
@@ -754,7 +823,11 @@ report_flag() { report_members+=",\"$1\":true"; }
 
 # report_needs_planner REASON: marks a change that only `herdc deploy` can make safely, and that every other caller must
 # refuse. A line keeps its first reason.
-report_needs_planner() { [[ $report_members == *,\"needs_planner\":* ]] || report_string needs_planner "$1"; }
+report_needs_planner() {
+  if [[ $report_members != *,\"needs_planner\":* ]]; then
+    report_string needs_planner "$1"
+  fi
+}
 
 # report_member_of OBJECT NAME: adds the member NAME of a JSON object, if it is a string. A new host has no jq.
 report_member_of() {

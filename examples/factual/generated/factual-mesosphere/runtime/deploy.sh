@@ -105,7 +105,7 @@ digest_entries() {
 # digest_commit COMMIT PATHS
 digest_commit() { run_git ls-tree -r -z "$1" | paths_to_lines | sed -E 's/ [a-z]+ / /' | digest_entries "$2"; }
 
-# select_files PATHS: prints those of the files that git does not ignore. A submodule stands for the files in it.
+# select_files PATHS: prints those of the files that git does not ignore. A submodule includes the files in it.
 select_files() {
   run_git ls-files -z --cached --others --exclude-standard | paths_to_lines | awk '
     FILENAME == ARGV[1] { do wanted[$0]; while (sub("/[^/]*$", "")); next }
@@ -417,7 +417,7 @@ add_runtime_file deploy/builds.sh <<'END_OF_RUNTIME_FILE'
 #
 # /var/lib/herd/owners/DEPLOYMENT/builds has one signed build on each line, the last one to be deployed at the end.
 import common/files common/messages common/project common/report deploy/session docker/client docker/images
-import host/ownership host/records
+import host/ownership host/records docker/receive
 
 readonly kept_builds=1000
 
@@ -451,6 +451,10 @@ save_image() {
   find_local_image "$id" "$id" || die "$failed" "this host does not have image $id"
   docker save "$REPLY" | gzip --fast | base64 --wrap=65536 >&"$report_fd"
 }
+
+# Enclose a build that the caller runs in this host's engine. The end writes its images to the disk.
+begin_build() { begin_arrival "build.for-$token"; }
+end_build() { end_arrival "build.for-$token"; }
 END_OF_RUNTIME_FILE
 
 # ==== deploy/changed_backends.awk =====================================================================================
@@ -717,25 +721,31 @@ add_runtime_file deploy/drain.sh <<'END_OF_RUNTIME_FILE'
 #   1. drain_servers   before the update
 #   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
 import common/files common/messages common/waiting docker/containers
-import deploy/checks deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
+import deploy/checks deploy/diversion deploy/drain_files deploy/drain_lease deploy/haproxy_api deploy/proxy
+import deploy/routes deploy/session
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
+readonly stop_seconds=60          # what the lease allows for an update, besides the wait for its health
+
+busy_servers=() # those whose requests in progress drain_servers waits for
 
 # --- Before the update ---
 
 # drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
 # in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
 # PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
+# Without end_draining, the servers return after SECONDS and `stop_seconds`.
 drain_servers() {
   local seconds=60 peers entry proxy server
-  local -a servers
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
     shift
   fi
   peers=$1
 
+  lock_drain
   resume_servers 0 || true # those of an interrupted deployment
+  start_drain_lease "$((seconds + stop_seconds))"
   install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
@@ -746,15 +756,15 @@ drain_servers() {
       drain_server "$seconds" "$peers" "$entry"
     fi
   done
+  unlock_drain
 
-  mapfile -t servers < <(print_files "$drained_list")
   # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
   for server in $(print_files "$watched_list"); do
     if [[ -n $(print_drain_seconds "$server") ]]; then
-      servers+=("$server")
+      busy_servers+=("$server")
     fi
   done
-  await_idle_servers "${servers[@]}"
+  await_idle_servers "${busy_servers[@]}"
 }
 
 # drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
@@ -782,6 +792,10 @@ drain_server() {
     return 0
   fi
   echo "$server" >>"$drained_list"
+  # The requests to a server that is down only hang, and waiting for them would delay its repair.
+  if ! has_server_status "$table" "$server" DOWN; then
+    busy_servers+=("$server")
+  fi
   # In the state `drain`, a server still receives the clients whose cookie names it. Neither state closes connections.
   if is_sticky_server "$server"; then
     set_server "$server" 'state maint'
@@ -821,6 +835,7 @@ await_idle_servers() {
 # results of earlier health checks.
 end_draining() {
   local seconds=$1 result=${2-}
+  lock_drain
   # The servers must be enabled again even if this fails.
   case $result in
     updated) recheck_servers '' || true ;;
@@ -857,7 +872,7 @@ resume_servers() {
   done
 
   remove_surge_servers
-  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes"
+  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes" "$drain_lease"
   return "$status"
 }
 
@@ -943,13 +958,85 @@ drained_list='' # the servers that receive no requests
 watched_list='' # those that were not drained because they are the only healthy ones, but must still pass their checks
 surge_list=''   # the temporary servers for surge containers
 next_routes=''  # a directory with the configurations that the proxies receive later in the deployment, as PROXY.cfg
+drain_lease=''  # exists while a process waits to enable the drained servers; see drain_lease.sh
 
-# `move_releases` in host/takeover.sh repeats these names.
+# `move_releases` in host/takeover.sh repeats these names, except that of the lease.
 locate_drain_files() {
   drained_list=$run_root/$deployment.drained
   watched_list=$drained_list.watched
   surge_list=$drained_list.surge
   next_routes=$drained_list.next
+  drain_lease=$drained_list.lease
+}
+END_OF_RUNTIME_FILE
+
+# ==== deploy/drain_lease.sh ===========================================================================================
+add_runtime_file deploy/drain_lease.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The time limit of a drain. A caller that is killed, as a cancelled CI job is after a few seconds, cannot enable the
+# drained servers again, so a background process on this host does.
+import common/files deploy/drain_files deploy/haproxy_api
+
+drain_mutex='' # the file descriptor of the lock
+
+# Waits until no other process changes the drained servers, such as an operation whose caller has lost its connection.
+# The lock lasts until unlock_drain, or until this process exits.
+lock_drain() {
+  mkdir -p -- "${drained_list%/*}"
+  exec {drain_mutex}>"$drained_list.lock"
+  flock --wait 900 "$drain_mutex" || true
+}
+
+unlock_drain() { exec {drain_mutex}>&-; }
+
+# start_drain_lease SECONDS: enables the drained servers that long after this process has exited, unless `drain_lease`
+# has been deleted by then.
+start_drain_lease() {
+  local owner=$BASHPID
+  echo "$owner" >"$drain_lease"
+  watch_drain_lease "$owner" "$1" </dev/null &>/dev/null &
+}
+
+# watch_drain_lease OWNER SECONDS
+watch_drain_lease() {
+  local owner=$1 seconds_left=$2 silence
+  detach_from_caller
+  exec {silence}<> <(:) # reading from it waits without a process
+  while ((seconds_left > 0)) && has_contents "$drain_lease" "$owner"; do
+    read -r -t 1 -u "$silence" || true
+    if [[ ! -d /proc/$owner ]]; then
+      seconds_left=$((seconds_left - 1))
+    fi
+  done
+  has_contents "$drain_lease" "$owner" || return 0
+
+  lock_drain
+  if has_contents "$drain_lease" "$owner"; then
+    expire_drain
+  fi
+}
+
+# Closes the connection and the locks of the caller, and leaves its directory, which is about to be deleted.
+detach_from_caller() {
+  local descriptor
+  for descriptor in "/proc/$BASHPID/fd"/*; do
+    descriptor=${descriptor##*/}
+    if ((descriptor > 2)); then
+      exec {descriptor}>&-
+    fi
+  done
+  cd /
+}
+
+# Leaves it to the health checks whether the servers receive requests. The update may still be running, so its surge
+# containers keep serving, and a later `resume` still waits for the checks.
+expire_drain() {
+  local server
+  for server in $(print_files "$drained_list"); do
+    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+    echo "$server" >>"$watched_list"
+  done
+  rm -f -- "$drained_list" "$drain_lease"
 }
 END_OF_RUNTIME_FILE
 
@@ -974,14 +1061,15 @@ add_runtime_file deploy/encryption.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that exchange the public keys of the hosts and switch the encryption on and off, and its reports.
 # The caller runs each operation on all hosts before it starts the next one.
-import common/files common/messages common/outcomes common/report common/this_host common/waiting
+import common/files common/lists common/messages common/outcomes common/report common/this_host common/waiting
 import encryption/files encryption/stages host/ownership
 
 readonly handshake_wait_seconds=30
 # WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
 readonly max_handshake_age_seconds=180
 
-silent_peers=() # the result of find_silent_peers
+silent_peers=()            # the result of find_silent_peers
+declare -gA fitting_mtu=() # the result of find_narrow_paths, by the name of the peer
 
 # Reads the files of this deployment's tunnel, and fails if it has none.
 has_tunnel() {
@@ -1013,6 +1101,31 @@ has_handshakes() {
   ((${#silent_peers[@]} == 0))
 }
 
+# find_narrow_paths NAME...: sets `fitting_mtu` for those of the peers that small packets reach through the tunnel, but
+# not those of its MTU. A handshake is a small packet. Needs find_silent_peers.
+find_narrow_paths() {
+  local name mtu peer size
+  local -A name_of=()
+  fitting_mtu=()
+  for name in "$@"; do
+    if [[ -n ${peer_address[$name]-} ]] && ! is_listed "$name" "${silent_peers[@]}"; then
+      name_of[${peer_address[$name]}]=$name
+    fi
+  done
+  ((${#name_of[@]} > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
+  mtu=${BASH_REMATCH[1]}
+
+  while read -r peer size; do
+    fitting_mtu[${name_of[$peer]}]=$size
+  done < <(perl -e "${runtime_files['deploy/tunnel_mtu.pl']}" "$tunnel_interface" "$tunnel_address" "$mtu" \
+    "${!name_of[@]}")
+}
+
+# describe_narrow_path NAME
+describe_narrow_path() {
+  echo "the path to $1 loses the large packets of the tunnel; set \`encryption { mtu = ${fitting_mtu[$1]} }\`"
+}
+
 # report_tunnel [--checks]: reports nothing if this deployment has no tunnel.
 report_tunnel() {
   local name
@@ -1033,6 +1146,10 @@ report_tunnel() {
   [[ ${1-} == --checks ]] || return 0
   for name in "${silent_peers[@]}"; do
     report_check '' encryption "$name" "no handshake with $name; it is down, or UDP port $tunnel_port is blocked"
+  done
+  find_narrow_paths "${names[@]}"
+  for name in "${!fitting_mtu[@]}"; do
+    report_check '' mtu "$name" "$(describe_narrow_path "$name")"
   done
 }
 
@@ -1072,13 +1189,20 @@ set_peers() {
   print_report tunnel "$host"
 }
 
-# await_handshakes NAME...
+# await_handshakes NAME...: also verifies the MTU, unless the tunnel already carries the traffic.
 await_handshakes() {
+  local name
   require_tunnel
   if ! wait_until "$handshake_wait_seconds" has_handshakes "$@"; then
     die "$failed" "no WireGuard handshake with ${silent_peers[*]}. Open UDP port $tunnel_port between the hosts, in" \
       "their firewalls and in those of their provider, and $run_again. With ufw: ufw allow $tunnel_port/udp"
   fi
+
+  [[ $tunnel_stage == listening ]] || return 0
+  find_narrow_paths "$@"
+  for name in "${!fitting_mtu[@]}"; do
+    die "$failed" "$(describe_narrow_path "$name"), and $run_again"
+  done
 }
 
 # These two follow once all hosts have their handshakes. A stateful firewall between two hosts may drop the connections
@@ -1282,21 +1406,22 @@ log_command() (
     remove_old_sources "$commands"
   fi
 
-  print_files "$commands/log" "$work/entry" | tail -n "$kept_log_lines" >"$commands/new" &&
-    sync -- "$commands"/* &&
-    mv -T -- "$commands/new" "$commands/log"
+  replace_file "$commands/log" 0600 print_newest_entries "$commands/log" "$work/entry"
 )
+
+# print_newest_entries FILE...
+print_newest_entries() { print_files "$@" | tail -n "$kept_log_lines"; }
 
 # store_sources DIRECTORY
 store_sources() {
   local commands=$1 digest
   read -r digest _ < <(sha256sum <"$work/sources")
-  cp -- "$work/sources" "$commands/new" && mv -T -- "$commands/new" "$commands/$digest"
+  replace_file "$commands/$digest" 0600 cat -- "$work/sources"
 }
 
 # remove_old_sources DIRECTORY: keeps those that were stored last.
 remove_old_sources() {
-  local commands=$1 long_name='????????*' # neither `log` nor `new`
+  local commands=$1 long_name='????????*' # not `log`
   find "$commands" -type f -name "$long_name" -printf '%T@ %p\n' |
     sort -rn |
     tail -n "+$((kept_sources + 1))" |
@@ -1335,7 +1460,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file deploy/identify.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
-import common/paths common/project common/report common/this_host
+import common/files common/messages common/paths common/project common/report common/this_host
 import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
@@ -1403,10 +1528,29 @@ store_record() {
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   fi
-  claim &&
-    install -m 0600 -- "$work/record" "$file.herd-new" &&
-    sync -- "$file.herd-new" &&
-    mv -T -- "$file.herd-new" "$file"
+  claim && replace_file "$file" 0600 cat -- "$work/record"
+}
+
+# digest_secrets SALT KIND:USER:SECRET...: prints each argument with the SHA-256 digest of SALT and that user's copy of
+# the secret, if it has one. KIND is `service`, `agent` or `app`.
+digest_secrets() {
+  local salt=$1 entry kind user name copy digest
+  local -a copies
+  for entry in "${@:2}"; do
+    IFS=: read -r kind user name <<<"$entry"
+    case $kind in # `env-secrets` comes first, because a `mount_as` may have the same name
+      service) copies=("$state_root"/{env-secrets,secrets}/"$user/$name") ;;
+      agent) copies=("$state_root/agent"/{env-secrets,secrets}/"$name") ;;
+      app) copies=("$state_root/agent/apps/$user"/{env-secrets,secrets}/"$name") ;;
+      *) die "$could_not_run" "invalid user of a secret: $entry" ;;
+    esac
+    for copy in "${copies[@]}"; do
+      [[ -f $copy ]] || continue
+      digest=$({ printf %s "$salt" && cat -- "$copy"; } | sha256sum) || die "$failed" "cannot read $copy"
+      echo "$entry ${digest%% *}" >&"$report_fd"
+      break
+    done
+  done
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for
@@ -1575,11 +1719,11 @@ END_OF_RUNTIME_FILE
 add_runtime_file deploy/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
-import common/messages host/adoptions
+import common/flush common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/revision deploy/usage deploy/verification
+import deploy/migrations deploy/revision deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -1587,9 +1731,9 @@ import deploy/revision deploy/usage deploy/verification
 #   claiming    The same, and the first argument may be --take-over.
 #   admitted    The host does not belong to another deployment.
 #   locked      The caller holds the lock. The function checks that it is admitted.
-#   exclusive   Both `locked` and `admitted`.
-#   shared      The same, but several such operations may run at once.
-#   release     Like `exclusive`, and the first argument is the ID of a release. The function receives its directory.
+#   exclusive   Both `locked` and `admitted`. The host's files are flushed afterwards.
+#   shared      Both, but several such operations may run at once.
+#   release     Both too, and the first argument is the ID of a release. The function receives its directory.
 #   concurrent  The same, but several such operations may run at once.
 declare -gA operations=(
   ['identify']='claiming identify'
@@ -1606,8 +1750,11 @@ declare -gA operations=(
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'
   ['save_image']='none save_image'
+  ['begin_build']='none begin_build'
+  ['end_build']='none end_build'
   ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
+  ['digest_secrets']='none digest_secrets'
   ['order']='none print_start_order'
 
   ['run']='release run_script'
@@ -1664,8 +1811,10 @@ declare -gA operations=(
   ['leave_volumes']='exclusive leave_volumes'
   ['thaw_volumes']='exclusive thaw_volumes'
   ['open_volumes']='exclusive open_volumes'
+  ['follow_move']='exclusive follow_move'
   ['forget_lost_host']='exclusive forget_lost_host'
   ['delete_copy']='exclusive delete_copy'
+  ['forget_runs']='exclusive forget_runs'
 
   ['mark']='exclusive mark_host'
   ['exclude']='exclusive exclude_hosts'
@@ -1726,6 +1875,9 @@ run_operation() {
       ;;
   esac
   "$handler" "$@"
+  if [[ $precondition == exclusive ]]; then
+    flush_host_files
+  fi
 }
 END_OF_RUNTIME_FILE
 
@@ -1832,6 +1984,35 @@ release_virtual_address() (
 )
 END_OF_RUNTIME_FILE
 
+# ==== deploy/migrations.sh ============================================================================================
+add_runtime_file deploy/migrations.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Making a job without a schedule pending again, because a restore has undone its effects. job/definition.sh describes
+# its files.
+import common/files common/messages common/paths
+
+# forget_runs JOB SECONDS: removes the definitions that have succeeded at or after that time since 1970 from the record
+# of a job, so that they run again.
+forget_runs() {
+  local directory=$state_root/jobs/$1 limit key time last_key='' last_result='' last_time='' kept=''
+  [[ -f $directory/succeeded ]] || return 0
+  limit=$(date --utc --date="@$2" '+%F %T') || die "$could_not_run" "$2 is not a time"
+  if [[ -f $directory/last ]]; then # `herdc run` may have repeated a definition
+    read -r _ last_key last_result last_time <"$directory/last"
+  fi
+
+  while read -r key time; do
+    if [[ $key == "$last_key" && $last_result == succeeded ]]; then
+      time=$last_time
+    fi
+    if [[ -n $key && $time < $limit ]]; then
+      kept+=${kept:+$'\n'}"$key $time"
+    fi
+  done <"$directory/succeeded"
+  write_durably "$directory/succeeded" 0644 "$kept" || die "$failed" "cannot write $directory/succeeded"
+}
+END_OF_RUNTIME_FILE
+
 # ==== deploy/moved_routes.awk =========================================================================================
 add_runtime_file deploy/moved_routes.awk <<'END_OF_RUNTIME_FILE'
 # Prints "BACKEND ADDRESS:PORT..." for each working route that keeps none of its healthy servers in a new configuration,
@@ -1882,11 +2063,14 @@ add_runtime_file deploy/moves.sh <<'END_OF_RUNTIME_FILE'
 #   3. on the new host   seal_volumes                The new copy is `complete`.
 #   4. on the old host   leave_volumes               The old copy is `old`.
 #   5. on the new host   core/SERVICE.sh --test      No client can reach that container.
-#   6. on the new host   open_volumes                The new copy is an ordinary volume.
+#   6. on the new host   core/JOB.sh --claim         The backups belong to the new copy; see job/guard.sh.
+#   7. on the new host   open_volumes                The new copy is an ordinary volume.
+#   8. on all hosts      follow_move                 The clients resolve the service's name to its new host.
 #
-# Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
+# Before step 4, the old copy is the valid one, and after it the new one. Until step 7 begins, thaw_volumes goes back.
 import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
-import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
+import deploy/releases deploy/scripts host/contents host/data host/inventory host/moved_names host/names host/ownership
+import host/records host/storage host/volume_states
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
@@ -1938,8 +2122,12 @@ add_users() {
   done
 }
 
-# require_restored STORAGE: exits if a volume is empty after its restore job has succeeded.
-require_restored() { has_files "$1" || die "$could_not_run" "the restore has written nothing to $1"; }
+# require_restored STORAGE: reports the files and bytes of a volume whose restore job has succeeded. Exits without any.
+require_restored() {
+  describe_restored "$1" || die "$could_not_run" "the restore has written no data to $1"
+  report_list notes "$REPLY"
+  print_report usage "$1"
+}
 
 # seal_volumes OLD_HOST [STORAGE OLD_STORAGE]...: makes the data of incoming volumes durable, and then marks them as
 # complete. The old host and its storage are empty for a restore that has none.
@@ -1997,6 +2185,22 @@ open_volumes() {
   freeze_storage # a volume may have been restored in place
 }
 
+# follow_move "CLIENT NAME:[ADDRESS]..."...: changes those names in the /etc/hosts of each client that is deployed here.
+# host/moved_names.sh describes the entries.
+follow_move() {
+  local argument client deployed
+  local -a entries
+  for argument in "$@"; do
+    client=${argument%% *}
+    read -r -a entries <<<"${argument#* }"
+    [[ -f $names_root/$client ]] && owns "$client" || continue
+    if deployed=$(readlink -e -- "$releases/services/$client"); then
+      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to $state_root/state"
+    fi
+    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write $names_root/$client"
+  done
+}
+
 # forget_lost_host HOST STORAGE...: records that a host which was lost has marked its copies of restored volumes as old.
 forget_lost_host() {
   local storage peers
@@ -2024,6 +2228,7 @@ delete_copy() {
     save_volume_states
     empty_storage "$storage"
   fi
+  forget_contents "$storage"
   change_volume_state "$storage" ''
   save_volume_states
 }
@@ -2273,13 +2478,20 @@ check_certificates() {
   case $status in
     0)
       while read -r problem; do
-        report_check "$proxy" certificate '' "$problem"
+        if is_future_expiry "$problem"; then
+          report_forecast "$proxy" certificate '' "$problem"
+        else
+          report_check "$proxy" certificate '' "$problem"
+        fi
       done < <(printf %s "$captured_log")
       ;;
     126 | 127) ;; # the image lacks the command
     *) report_check "$proxy" certificate '' "its certificates cannot be examined; see \`herdc logs $proxy\`" ;;
   esac
 }
+
+# is_future_expiry PROBLEM: tests for a certificate that is still valid; see `report` in stdlib/haproxy/certificates.sh.
+is_future_expiry() { [[ $1 =~ ^(the\ )?certificate\ (for\ )?[^\ ]+\ expires\ on\  ]]; }
 
 # print_certificate_problems PROXY SECONDS
 print_certificate_problems() {
@@ -2578,13 +2790,10 @@ report_proxies() {
     proxy=${proxy%.cfg}
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
-    if [[ -z $probe_runs_checks ]]; then
-      report_routes "$proxy"
-    elif is_listed "$proxy" "${probed_names[@]}"; then
-      check_routes "$proxy"
-    else
-      continue
-    fi
+    report_routes "$proxy"
+    [[ -n $probe_runs_checks ]] || continue
+    is_listed "$proxy" "${probed_names[@]}" || continue
+    check_routes "$proxy"
     if [[ -f haproxy/$proxy.settings ]]; then
       check_certificates "$proxy" 0
     fi
@@ -3149,7 +3358,7 @@ add_runtime_file deploy/releases.sh <<'END_OF_RUNTIME_FILE'
 #   former/NAME    a link to the release of the version before that
 #   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
 #   unverified-NAME  see verification.sh
-import common/files common/messages common/paths common/project deploy/session host/ownership
+import common/files common/messages common/paths common/project deploy/session host/ownership common/flush
 
 releases='' # that directory
 current=''  # the link to the current release
@@ -3189,6 +3398,7 @@ deliver() {
   for name in "${@:2}"; do
     replace_link "$release" "$releases/services/$name"
   done
+  flush_host_files
   remove_unused_releases
 }
 
@@ -3373,7 +3583,8 @@ add_runtime_file deploy/scripts.sh <<'END_OF_RUNTIME_FILE'
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
+import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
+import docker/receive host/inventory host/moved_names host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -3416,6 +3627,7 @@ update_service() {
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
+  forget_moved_names "$name" "$release"
 
   run_script "$release" "core/$name.sh" "${@:3}" || status=$?
   if ((status == failed)) && [[ $deployed != "$release" ]] && has_new_secrets "$deployed" "$name"; then
@@ -3449,8 +3661,9 @@ has_new_secrets() {
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
   for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
-    if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]]; then
-      cp -- "$copy" "$work/secrets/"
+    if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]] && ! cp -- "$copy" "$work/secrets/"; then
+      log_error "cannot copy the secret ${copy##*/}, so the previous version of $name was not deployed"
+      return "$failed"
     fi
   done
   begin_capture "$work" # to redact those too
@@ -3522,6 +3735,7 @@ find_own_container() {
 # stop_for_good NAME: stops a container so that Docker does not start it again.
 stop_for_good() {
   { change_container update --restart=no "$1" && change_container stop "$1"; } || die "$failed" "failed to stop $1"
+  flush_host
 }
 
 # remove_service RELEASE GROUP SERVICE [OPTION...]
@@ -3532,6 +3746,7 @@ remove_service() {
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
   rm -f -- "$releases"/{services/,former/,unverified-}"$name"
+  flush_host_files
 }
 
 # pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
@@ -3618,7 +3833,7 @@ launch() {
 # --- Images that the caller sends ---
 
 # load_sent_image RELEASE: loads the archive on the standard input.
-load_sent_image() { docker load --quiet; }
+load_sent_image() { receive_images fetch docker load --quiet; }
 
 # count_layers DIGEST...: prints the number of these layers, from the bottom up, that an image on this host starts with.
 count_layers() {
@@ -3846,8 +4061,8 @@ add_runtime_file deploy/transfer.sh <<'END_OF_RUNTIME_FILE'
 #
 # herdc runs send_volume on one host and receive_volume on the other, and connects their standard streams. So the data
 # travels through its two SSH connections, and neither host can log in to the other, or choose the other's arguments.
-import common/apt common/capture common/messages common/paths common/project common/report
-import host/data host/records host/space host/storage host/volume_states
+import common/apt common/capture common/messages common/paths common/report
+import host/contents host/space host/storage host/volume_states
 
 readonly spare_percent=10 # for the data that is written meanwhile, and for rsync's temporary file
 
@@ -3869,8 +4084,9 @@ print_size() { { du --summarize --block-size=1 -- "$1" 2>/dev/null || true; } | 
 offer_volume() {
   directory_of "$1"
   report_string used "$(print_size "$REPLY")"
-  if grep -qsxF -- "$1" "$owners/$deployment"/filled/* && ! has_files "$1"; then
-    die "$could_not_run" "$1 had data, but is now empty; restore the volume or leave it behind instead of moving it"
+  if was_emptied "$1"; then
+    die "$could_not_run" "$1 has lost nearly all of its files; restore the volume or leave it behind instead of" \
+      "moving it, or first accept the loss with --init-volume"
   fi
   require_rsync
   report_string name size
@@ -4023,6 +4239,77 @@ while (sysread STDIN, my $chunk, 65536) {
 }
 END_OF_RUNTIME_FILE
 
+# ==== deploy/tunnel_mtu.pl ============================================================================================
+add_runtime_file deploy/tunnel_mtu.pl <<'END_OF_RUNTIME_FILE'
+# tunnel_mtu.pl INTERFACE OWN_ADDRESS MTU PEER_ADDRESS...: prints "PEER_ADDRESS SIZE" for each peer that answers ICMP
+# echo requests of SIZE bytes through the interface, but none of MTU bytes. One that answers none is left out, because
+# its firewall may drop them. Needs root.
+#
+# The socket is bound to the interface, so this works before the routes exist. Every Debian system has perl-base, but
+# not ping. Source: raw(7), and RFC 792.
+use strict;
+use Socket qw(AF_INET SOCK_RAW SOL_SOCKET inet_aton inet_ntoa pack_sockaddr_in unpack_sockaddr_in);
+
+my ($IPPROTO_ICMP, $SO_BINDTODEVICE) = (1, 25);
+my ($echo_reply, $echo_request) = (0, 8);
+my $header_bytes = 28; # of IP and ICMP
+my $min_mtu = 576;
+my $padding = 16; # WireGuard pads each packet to a multiple of this
+
+my ($interface, $own_address, $mtu, @peers) = @ARGV;
+my $identifier = int rand 0x10000;
+my %largest = map { $_ => 0 } @peers; # the size of the largest request that each has answered
+
+# Until the routes exist, the replies arrive on another interface.
+socket(my $receiver, AF_INET, SOCK_RAW, $IPPROTO_ICMP) or die "socket: $!\n";
+socket(my $sender, AF_INET, SOCK_RAW, $IPPROTO_ICMP) or die "socket: $!\n";
+setsockopt($sender, SOL_SOCKET, $SO_BINDTODEVICE, "$interface\0") or die "$interface: $!\n";
+bind($sender, pack_sockaddr_in(0, inet_aton($own_address))) or die "$own_address: $!\n";
+
+sub pending_peers { return grep { $largest{$_} < $mtu } @peers }
+
+# The sequence number is the size. The data consists of zeros, which add nothing to the checksum.
+sub send_request {
+  my ($peer, $size) = @_;
+  my $sum = ($echo_request << 8) + $identifier + $size;
+  $sum = ($sum & 0xffff) + ($sum >> 16);
+  my $packet = pack('CCnnn', $echo_request, 0, ~$sum & 0xffff, $identifier, $size) . "\0" x ($size - $header_bytes);
+  send($sender, $packet, 0, pack_sockaddr_in(0, inet_aton($peer)));
+}
+
+# Reads the replies for the given number of seconds, or until no peer is pending.
+sub receive_replies {
+  my ($seconds) = @_;
+  while (pending_peers()) {
+    my $readable = '';
+    vec($readable, fileno($receiver), 1) = 1;
+    (my $count, $seconds) = select($readable, undef, undef, $seconds);
+    return if $count <= 0;
+    my $from = recv($receiver, my $packet, 128, 0) or return;
+    my $peer = inet_ntoa((unpack_sockaddr_in($from))[1]);
+    my ($type, $reply_identifier, $size) = unpack('C x3 n n', substr($packet, 4 * (ord($packet) & 0xf)));
+    next if $type != $echo_reply || $reply_identifier != $identifier || !exists $largest{$peer};
+    $largest{$peer} = $size if $size > $largest{$peer};
+  }
+}
+
+for my $attempt (1 .. 3) {
+  for my $peer (pending_peers()) {
+    send_request($peer, $mtu);
+    receive_replies(0);
+  }
+  receive_replies(0.5);
+}
+
+my @smaller_sizes = grep { $_ % $padding == 0 } reverse $min_mtu .. $mtu - 1;
+for my $peer (pending_peers()) {
+  send_request($peer, $_) for $mtu, @smaller_sizes;
+  receive_replies(0);
+}
+receive_replies(1);
+print "$_ $largest{$_}\n" for grep { $largest{$_} > 0 } pending_peers();
+END_OF_RUNTIME_FILE
+
 # ==== deploy/usage.sh =================================================================================================
 add_runtime_file deploy/usage.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -4101,6 +4388,7 @@ verify_services() {
     fi
     if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
       printf %s "$new_failures" >>"$releases/unverified-$name"
+      sync -- "$releases/unverified-$name" "$releases"
       die_of_new_failures "$name"
     fi
     rm -f -- "$releases/unverified-$name"
@@ -4176,13 +4464,14 @@ check_backends() {
 
 # --- Comparing the results ---
 
-# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones. Returns its status.
+# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones, except the forecasts.
+# Returns its status.
 print_failures() {
   (
     stop_reports
     start_reports
     "$@"
-  ) | sed -n '/^{"kind":"check",.*,"failed":true/p'
+  ) | sed -n '/,"is_forecast":true,/d; /^{"kind":"check",.*,"failed":true/p'
 }
 
 # has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.

@@ -49,6 +49,46 @@ docker_within() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== docker/arrivals.sh ==============================================================================================
+add_runtime_file docker/arrivals.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The records of arrivals. An arrival is a pull, a load or a build, from its start until its images are on the disk.
+# docker/receive.sh writes the records, and nothing here changes anything.
+#
+#   /var/lib/herd/arrivals/NAME   the images and layers that Docker had before, as lines "image ID" and "layer CHAIN_ID"
+#   /run/herd/arrivals/NAME       exists until the host reboots
+#
+# An arrival without the second file was cut off. Whatever Docker has gained since its start may have empty files.
+import common/paths
+
+readonly arrivals=$state_root/arrivals
+readonly present_arrivals=$run_root/arrivals
+
+# list_arrivals all|cut-off ARRAY_NAME: fills an array with the names of those arrivals. Fails if there are none.
+list_arrivals() {
+  local which=$1 file
+  local -n arrival_names=$2
+  arrival_names=()
+  for file in "$arrivals"/*; do
+    if [[ -f $file && ($which == all || ! -e $present_arrivals/${file##*/}) ]]; then
+      arrival_names+=("${file##*/}")
+    fi
+  done
+  ((${#arrival_names[@]} > 0))
+}
+
+# may_be_damaged image|layer ID: tests whether an image or a layer is newer than an arrival that was cut off.
+may_be_damaged() {
+  local line="$1 $2" name
+  local -a names
+  list_arrivals cut-off names || return 1
+  for name in "${names[@]}"; do
+    grep -qsxF -- "$line" "$arrivals/$name" || return 0
+  done
+  return 1
+}
+END_OF_RUNTIME_FILE
+
 # ==== docker/bundles.sh ===============================================================================================
 add_runtime_file docker/bundles.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -502,7 +542,7 @@ add_runtime_file docker/fetch.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Fetching images. An image that herd.lock records is looked up by ID: locally, then in the registry by digest, then in
 # its bundle. An image that is not recorded yet is looked up by tag, locally and in its bundle.
-import common/logins common/messages common/waiting docker/bundles docker/images
+import common/logins common/messages common/waiting docker/bundles docker/images docker/receive
 
 declare -gA fetch_failure=() # why the `registry` and the `bundle` could not provide the last image
 
@@ -510,6 +550,7 @@ declare -gA fetch_failure=() # why the `registry` and the `bundle` could not pro
 # ID and DIGEST may be empty. Logs an error if it fails.
 fetch_image() {
   local reference=$1 id=$2 digest=$3 image_architecture=$4
+  settle_arrivals
   find_local_image "$reference" "$id" "$digest" ||
     pull_image "$reference" "$id" "$digest" ||
     load_image "$reference" "$id" "$image_architecture" ||
@@ -592,7 +633,7 @@ pull_image() {
   fi
 
   log "image: pull $name"
-  if ! error=$(with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
+  if ! error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
     fetch_failure[registry]="$name: ${error##*$'\n'}"
     return 1
   elif ! find_local_image "$name"; then
@@ -631,7 +672,7 @@ load_image() {
 
   log "image: load $file"
   forget_image "$reference" # loading moves the tag
-  if ! output=$(docker load --input "$file" 2>&1); then
+  if ! output=$(receive_images fetch docker load --input "$file" 2>&1); then
     fetch_failure[bundle]="failed to load $file: ${output##*$'\n'}"
     return 1
   fi
@@ -762,6 +803,32 @@ tmpfs	list
 ulimit	list
 END_OF_RUNTIME_FILE
 
+# ==== docker/flush.sh =================================================================================================
+add_runtime_file docker/flush.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Write barriers for images, containers and volumes. dockerd flushes neither the layers that it unpacks nor all files
+# of a container, but it does flush the metadata that refers to them.
+import common/flush common/paths docker/client docker/containers
+
+# flush_host: writes Docker's directories and everything that flush_host_files covers to the disk, or exits. Data disks
+# are left out.
+flush_host() {
+  local REPLY
+  docker_setting DockerRootDir || die_without_docker "its data directory is unknown"
+  flush_host_files "$REPLY" "$system_root/var/lib/containerd"
+}
+
+# flush_mounts ID: writes the file systems of the writable mounts of an inspected container to the disk, or exits.
+flush_mounts() {
+  local id=$1 number
+  local -a sources=()
+  for number in ${container[$id.mounts]}; do
+    sources+=("${container[$id.mount.$number.source]}")
+  done
+  flush_file_systems "${sources[@]}"
+}
+END_OF_RUNTIME_FILE
+
 # ==== docker/image.template ===========================================================================================
 add_runtime_file docker/image.template <<'END_OF_RUNTIME_FILE'
 id {{.ID}}
@@ -787,7 +854,7 @@ add_runtime_file docker/images.sh <<'END_OF_RUNTIME_FILE'
 #
 # herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
 # IDs of the containerd image store are digests of manifests, which depend on how the image was transferred.
-import common/paths docker/client
+import common/paths docker/arrivals docker/client
 
 declare -gA image_named=() # the engine's ID for each reference or ID that has been found
 
@@ -856,8 +923,12 @@ name_in_registry() {
 }
 
 # find_local_image REFERENCE [ID [DIGEST]]: returns the engine's ID in REPLY. Tags are mutable, so REFERENCE counts only
-# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too.
-find_local_image() {
+# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too. An image
+# that a power failure may have damaged counts as missing.
+find_local_image() { find_in_engine "$@" && ! may_be_damaged image "$REPLY"; }
+
+# find_in_engine REFERENCE [ID [DIGEST]]: does the same for any image.
+find_in_engine() {
   local reference=$1 id=${2-} digest=${3-}
   if image_id_of "${id:-$reference}"; then
     return 0
@@ -915,6 +986,70 @@ find_by_configuration() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== docker/layers.sh ================================================================================================
+add_runtime_file docker/layers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Removing the layers that an interrupted pull, load or build has left without an image. Docker would reuse them for
+# the next image, but has no command that removes them.
+#
+# The classic image store has a directory for each layer, which is named after its chain ID. Its file `diff` has the
+# digest of the layer, and `parent` the chain ID of the one below. Source: layer/filestore.go in moby.
+import docker/client
+
+# list_layers ARRAY_NAME: fills an array with the directories of the layers. The containerd image store has none.
+list_layers() {
+  local -n layer_directories=$1
+  local directory
+  layer_directories=()
+  docker_setting DockerRootDir || return
+  for directory in "$REPLY"/image/*/layerdb/sha256/*; do
+    if [[ -d $directory ]]; then
+      layer_directories+=("$directory")
+    fi
+  done
+}
+
+# release_layer DIRECTORY: removes a layer and those below it, as far as no image or container uses them. Docker does
+# that when it removes an image, so this loads an image that consists of the layer. Its archive needs no layer files,
+# because Docker skips those that it has. Does nothing for a layer whose metadata Docker cannot have read.
+release_layer() (
+  local directory=$1 digest digests='' files='' parent archive id
+  while true; do
+    [[ -s $directory/diff ]] || return 0
+    digest=$(<"$directory/diff")
+    digests="\"$digest\"${digests:+,}$digests"
+    files+="${files:+,}\"none\""
+    [[ -e $directory/parent ]] || break
+    parent=$(<"$directory/parent")
+    directory=${directory%/*}/${parent#sha256:}
+  done
+
+  archive=$(mktemp -d) || return
+  # shellcheck disable=SC2064 # expand the variable now, because it is local
+  trap "rm -rf -- ${archive@Q}" EXIT
+  printf '{"os":"linux","rootfs":{"type":"layers","diff_ids":[%s]}}' "$digests" >"$archive/config.json" || return
+  printf '[{"Config":"config.json","Layers":[%s]}]' "$files" >"$archive/manifest.json" || return
+  id=$(sha256sum <"$archive/config.json") || return
+  tar --create --directory="$archive" config.json manifest.json | docker_quiet load &&
+    docker_quiet image rm "sha256:${id%% *}"
+)
+
+# Removes the unreferenced layers of the containerd image store. Each operation holds its layers through a lease that
+# expires after hours. Source: "Garbage collection" in the documentation of containerd.
+release_leases() {
+  local address=/var/run/docker/containerd/containerd.sock listing # that of a containerd which dockerd has started
+  local -a leases client
+  if [[ ! -S $address ]]; then
+    address=/run/containerd/containerd.sock
+  fi
+  client=(ctr --address "$address" --namespace moby leases)
+  listing=$("${client[@]}" list --quiet 'labels."containerd.io/gc.expire"') || return
+  [[ -n $listing ]] || return 0
+  mapfile -t leases <<<"$listing"
+  "${client[@]}" delete --sync "${leases[@]}" >/dev/null
+}
+END_OF_RUNTIME_FILE
+
 # ==== docker/networks.sh ==============================================================================================
 add_runtime_file docker/networks.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -964,6 +1099,188 @@ print_bridge_address() {
     read -r _ _ _ gateway _ < <(ip -4 -o address show dev "$(print_bridge_option bridge.name)")
   fi
   [[ -n $gateway ]] && echo "${gateway%/*}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== docker/receive.sh ===============================================================================================
+add_runtime_file docker/receive.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Receiving images so that they survive a power failure. An image counts only once it is on the disk. After a power
+# failure before that, it is removed with its new layers, so that it is fetched again. docker/arrivals.sh has the
+# records.
+#
+# The name of an arrival is KIND.OWNER. KIND is `fetch` or `build`. OWNER is the ID of the script's process, or
+# `for-TOKEN` for a build that herdc runs from another machine.
+import common/files common/messages common/paths
+import docker/arrivals docker/client docker/flush docker/images docker/layers
+
+readonly max_remote_build_minutes=360
+
+# Tests whether the engine is that of a host. A workstation has no state directory, and its user may not be root.
+is_host_engine() { [[ -w $state_root && ${DOCKER_HOST:-unix://} == unix://* ]]; }
+
+# receive_images fetch|build COMMAND...: runs a command that adds images to the engine, and writes them to the disk.
+# Returns the status and the REPLY of the command. The command runs without `set -e`.
+receive_images() {
+  local name=$1.$BASHPID status=0
+  begin_arrival "$name"
+  "${@:2}" || status=$?
+  end_arrival "$name"
+  return "$status"
+}
+
+# begin_arrival NAME: records what the engine has now, or exits.
+begin_arrival() {
+  local name=$1 REPLY listing id directory text="arrival $1"
+  local -a layers
+  is_host_engine || return 0
+  settle_arrivals
+  { listing=$(docker image ls --all --quiet --no-trunc) && list_layers layers; } ||
+    die_without_docker "cannot list the images"
+  for id in $listing; do
+    text+=$'\n'"image $id"
+  done
+  for directory in "${layers[@]}"; do
+    text+=$'\n'"layer ${directory##*/}"
+  done
+  { mkdir -p -- "$present_arrivals" && : >"$present_arrivals/$name"; } ||
+    die "$could_not_run" "cannot write to $present_arrivals"
+  write_durably "$arrivals/$name" 0644 "$text" || die "$could_not_run" "cannot write to $arrivals"
+}
+
+# end_arrival NAME: writes the images to the disk, and then deletes the record. Exits if it cannot.
+end_arrival() {
+  local name=$1
+  [[ -e $arrivals/$name && -e $present_arrivals/$name ]] || return 0
+  flush_host
+  delete_arrivals "$name"
+}
+
+# delete_arrivals NAME...: the file in /run goes last, because without it the arrival would count as cut off.
+delete_arrivals() {
+  { rm -f -- "${@/#/$arrivals/}" && sync -- "$arrivals" && rm -f -- "${@/#/$present_arrivals/}"; } ||
+    die "$could_not_run" "cannot write to $arrivals"
+}
+
+# Writes the images of other scripts to the disk, because a new container may use one of them.
+flush_arrivals() {
+  local -a names
+  if list_arrivals all names; then
+    flush_host
+  fi
+}
+
+# Removes what a power failure may have damaged, and ends the arrivals whose scripts were killed. Exits if it cannot.
+# Starts no process unless there is an arrival.
+settle_arrivals() {
+  local name
+  local -a names
+  is_host_engine && list_arrivals all names || return 0
+  if list_arrivals cut-off names; then
+    (discard_arrivals) || exit "$could_not_run"
+    for name in "${!image_named[@]}"; do
+      forget_image "$name"
+    done
+  fi
+
+  list_arrivals all names || return 0
+  for name in "${names[@]}"; do
+    if is_abandoned "$name"; then
+      end_arrival "$name"
+    fi
+  done
+}
+
+# is_abandoned NAME
+is_abandoned() {
+  local name=$1 owner=${1#*.}
+  if [[ $owner == for-* ]]; then
+    [[ -n $(find "$present_arrivals/$name" -mmin "+$max_remote_build_minutes" 2>/dev/null) ]]
+  else
+    [[ ! -d /proc/$owner ]]
+  fi
+}
+
+# --- After a power failure ---
+
+# Removes the images and layers that are newer than the arrivals that were cut off, and then their records. Holds a
+# lock until the calling subshell exits.
+discard_arrivals() {
+  local lock
+  local -a names
+  { mkdir -p -- "$run_root" && exec {lock}>"$run_root/arrivals.lock" && flock "$lock"; } ||
+    die "$could_not_run" "cannot lock $run_root/arrivals.lock"
+  list_arrivals cut-off names || return 0 # another script was first
+
+  if [[ " ${names[*]}" == *' build.'* ]]; then
+    log "image: clear the build cache, because the host went down during a build"
+    docker_quiet builder prune --all --force || die "$could_not_run" "cannot clear the build cache"
+  fi
+  remove_damaged_images
+  remove_damaged_layers ||
+    die "$could_not_run" "cannot remove the layers that were arriving when the host went down (see the error above)"
+  flush_host
+  delete_arrivals "${names[@]}"
+}
+
+# Repeats until nothing more can be removed, because the legacy builder's images must go before their parents.
+remove_damaged_images() {
+  local has_removed=yes id
+  local -a ids
+  while [[ -n $has_removed ]]; do
+    has_removed=''
+    list_damaged_images ids || die_without_docker "cannot list the images"
+    for id in "${ids[@]}"; do
+      if remove_damaged_image "$id"; then
+        has_removed=yes
+      fi
+    done
+  done
+}
+
+# list_damaged_images ARRAY_NAME: leaves out an image that has a tag and was not built by herdc, because someone may
+# have made it since the boot. herdc pulls by digest, which sets no tag. Docker may fail to inspect a damaged image.
+list_damaged_images() {
+  local -n damaged_ids=$1
+  local listing built id tag
+  listing=$(docker image ls --all --no-trunc --format '{{.ID}} {{.Tag}}') || return
+  built=$(docker image ls --all --no-trunc --quiet --filter label=org.herdc.built-for) || return
+  damaged_ids=()
+  while read -r id tag; do
+    if [[ -n $id && ($tag == '<none>' || $built == *"$id"*) ]] && may_be_damaged image "$id"; then
+      damaged_ids+=("$id")
+    fi
+  done <<<"$listing"
+}
+
+# remove_damaged_image ID: fails if the image is gone already or in use, and exits on any other error. herdc creates a
+# container only from an image that is on the disk, so an image with a container is intact or someone else's.
+remove_damaged_image() {
+  local id=$1 users error
+  users=$(docker ps --all --quiet --filter "ancestor=$id") || die_without_docker "cannot list the containers"
+  [[ -z $users ]] || return 1
+  if error=$(docker image rm --force "$id" 2>&1 >/dev/null); then
+    log "image: remove $id, because the host went down before it was on the disk"
+    return 0
+  elif [[ $error == *'No such image'* || $error == *'dependent child images'* ]]; then
+    return 1
+  fi
+  die "$could_not_run" "cannot remove image $id, which a power failure may have damaged: $error"
+}
+
+remove_damaged_layers() {
+  local directory
+  local -a layers
+  if uses_containerd_store; then
+    release_leases
+    return
+  fi
+  list_layers layers || return
+  for directory in "${layers[@]}"; do
+    if may_be_damaged layer "${directory##*/}"; then
+      release_layer "$directory" || return
+    fi
+  done
 }
 END_OF_RUNTIME_FILE
 

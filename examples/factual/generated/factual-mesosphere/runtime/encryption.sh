@@ -142,15 +142,13 @@ store_keys() {
   write_durably "$tunnel_directory/public.keys" 0644 "$keys"
 }
 
-# create_key FILE: writes a new private key. The umask keeps other users from opening the temporary file of
-# write_durably before its mode is set.
-create_key() (
+# create_key FILE: writes a new private key.
+create_key() {
   local key
   key=$(wg genkey) || return
   install -d -m 0755 -- "$tunnel_directory" || return
-  umask 077
   write_durably "$1" 0600 "$key"
-)
+}
 
 # Prints the public key that the peers should have.
 print_public_key() {

@@ -351,7 +351,7 @@ add_runtime_file group/retire.sh <<'END_OF_RUNTIME_FILE'
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
 import host/adoptions host/firewall host/holds host/inventory host/ownership host/records host/volume_files
-import encryption/files encryption/stages service/options
+import encryption/files encryption/stages service/options common/flush
 
 retire_usage() {
   cat <<END
@@ -430,6 +430,7 @@ retire_host() {
   remove_certificates
   rm -rf -- "$owners/$deployment"/{record,revision,commands} "$state_root"/{tree,releases}/"${deployment:?}"
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
+  flush_host_files
   log "retired; the data is kept"
 }
 

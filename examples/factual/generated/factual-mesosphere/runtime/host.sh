@@ -13,6 +13,7 @@ add_runtime_file host/adoptions.sh <<'END_OF_RUNTIME_FILE'
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
 # The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
 import common/files common/lists common/paths common/project docker/containers host/inventory host/records host/removal
+import docker/flush
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {
@@ -35,6 +36,7 @@ end_adoptions() {
   if [[ $outcome != restore ]]; then
     write_record "$deployment/replaced" "$(print_predecessors)"
   fi
+  flush_host # the containers, before the records from which they could be restored
   rm -r -- "$records"
 }
 
@@ -106,6 +108,7 @@ prune_adopted() {
     name=${container[$id.name]}
     if is_listed "$name" "${@:-$name}" && can_be_pruned "$id"; then
       remove_container "$name" || return
+      flush_host
       echo "removed the adopted container $name" >&2
     fi
   done
@@ -145,6 +148,93 @@ remove_predecessors() {
 
 # is_unclaimed_predecessor NAME: tests for SERVICE.pre-herd, unless a deployment still has that service on this host.
 is_unclaimed_predecessor() { [[ $1 == *.pre-herd ]] && ! compgen -G "$owners/*/services/${1%.*}" >/dev/null; }
+END_OF_RUNTIME_FILE
+
+# ==== host/compare_contents.awk =======================================================================================
+add_runtime_file host/compare_contents.awk <<'END_OF_RUNTIME_FILE'
+# Compares the record of a volume, which is the first file, with the output of list_volume.pl on the standard input.
+# contents.sh describes the record. Prints `held` or `emptied`, and then the lines for a new record.
+#
+# A volume is emptied if at most a tenth of the recorded files remain, unless the program has replaced them itself.
+
+BEGIN { max_samples = 256 }
+
+# Names a file independently of its inode, so that a copy or a restore of it counts too.
+function fingerprint() { return $6 " " $3 " " $4 }
+
+FILENAME != "-" {
+  if (FNR == 1) {
+    state = $1
+    kind = $2
+  } else if ($1 == "count") {
+    recorded_count = $2
+  } else if ($1 == "file") {
+    ++samples
+    sample_identity[samples] = $2
+    sample_fingerprint[samples] = fingerprint()
+    sample_size[samples] = $3
+    sample_name[samples] = $6
+    was_recorded[$2] = 1
+  } else if ($1 == "directory") {
+    had_directories = 1
+    was_recorded[$2] = 1
+  }
+  next
+}
+
+$1 == "more" { is_large = 1 }
+
+# `rm -r *` leaves the hidden entries, so those prove nothing.
+($2 in was_recorded) && $5 == "visible" { has_survivor = 1 }
+
+$1 == "directory" { directories[++directory_count] = $0 }
+
+$1 == "file" {
+  files[++count] = $0
+  identities[$2] = 1
+  fingerprints[fingerprint()] = 1
+  size_of[$6] = $3
+}
+
+function is_nearly_none(part) { return part * 10 <= samples }
+
+function count_remaining(    i, remaining) {
+  for (i = 1; i <= samples; ++i) {
+    remaining += (sample_identity[i] in identities) || (sample_fingerprint[i] in fingerprints)
+  }
+  return remaining
+}
+
+# Counts the files whose name now belongs to a new one, with at least a tenth of the size.
+function count_rewritten(    i, rewritten) {
+  for (i = 1; i <= samples; ++i) {
+    rewritten += (sample_name[i] in size_of) && size_of[sample_name[i]] * 10 >= sample_size[i]
+  }
+  return rewritten
+}
+
+# Tests for the turnover of a database that compacts its files. One that starts from scratch has the same names and as
+# many files as before, but its directories are new too.
+function was_replaced_in_operation() {
+  if (count * 2 <= recorded_count) return 0
+  if (kind == "replicated") return 1 # the other instances have filled it again
+  if (state == "emptied") return 0
+  return has_survivor || is_large || (!had_directories && !is_nearly_none(count_rewritten()))
+}
+
+# Prints at most `max_samples` of the lines, at equal distances.
+function print_sample(lines, total,    step, position) {
+  step = total > max_samples ? total / max_samples : 1
+  for (position = 1; position <= total; position += step) print lines[int(position)]
+}
+
+END {
+  is_emptied = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
+  print is_emptied ? "emptied" : "held"
+  print "count", count + 0
+  print_sample(files, count)
+  print_sample(directories, directory_count)
+}
 END_OF_RUNTIME_FILE
 
 # ==== host/conflicts.sh ===============================================================================================
@@ -308,6 +398,136 @@ can_take_over() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== host/contents.sh ================================================================================================
+add_runtime_file host/contents.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Recording what each volume holds, to notice that it was emptied even after its program has written new files.
+#
+# The record `contents/KEY` starts with the line "STATE KIND NAME STORAGE". STATE is `held` or `emptied`, and KIND is
+# `single`, `replicated` or `transient`. The line "count FILES" and a sample of the output of list_volume.pl follow.
+# Once a volume is emptied, those stay until its files return or the record is deleted. compare_contents.awk decides.
+import common/files common/messages common/paths common/project
+import host/data host/records host/space host/storage host/volume_files host/volume_states
+
+readonly max_listing_seconds=30
+
+# The result of read_contents. `text` is the whole record, and `state`, `kind` and `name` are those of its first line.
+declare -gA contents=()
+
+# read_contents STORAGE: sets `contents`. Fails if the volume has no record, and then sets only `file` and `text`.
+read_contents() {
+  local key state kind name
+  key=$(sha256sum <<<"$1")
+  contents=([file]=$owners/$deployment/contents/${key::16} [text]='')
+  [[ -r ${contents[file]} ]] && contents[text]=$(<"${contents[file]}") || return 1
+  read -r state kind name _ <<<"${contents[text]}"
+  contents+=([state]=$state [kind]=$kind [name]=$name)
+}
+
+# forget_contents STORAGE: deletes the record of a volume.
+forget_contents() {
+  read_contents "$1" || return 0
+  { rm -f -- "${contents[file]}" && sync -- "${contents[file]%/*}"; } ||
+    die "$could_not_run" "cannot delete ${contents[file]}"
+}
+
+# compare_contents STORAGE: compares a volume with `contents`, and returns the output of compare_contents.awk in REPLY.
+# Fails if the volume cannot be listed in time, which an emptied one can, or if it is not the valid copy of its data.
+compare_contents() {
+  local storage=$1
+  read_volume_states
+  ! has_state "$storage" old incoming complete && find_plain_directory "$storage" || return 1
+  REPLY=$(list_volume "$REPLY" "$max_listing_seconds" |
+    LC_ALL=C awk "${runtime_files['host/compare_contents.awk']}" <(printf '%s\n' "${contents[text]}") -)
+}
+
+# was_emptied STORAGE: tests whether a volume has lost nearly all recorded files, and sets `contents`. Changes nothing.
+was_emptied() {
+  read_contents "$1" || return 1
+  if compare_contents "$1"; then
+    contents[state]=${REPLY%%$'\n'*}
+  fi
+  [[ ${contents[state]} == emptied ]]
+}
+
+# record_contents STORAGE NAME KIND: records what a volume holds, or else that it was emptied. Sets `contents[state]`,
+# even if the record cannot be written, because a full disk must not prevent a status or a backup.
+record_contents() {
+  local storage=$1 name=$2 kind=$3 lines
+  read_contents "$storage" || contents[state]=held
+  if [[ $kind == transient ]]; then
+    REPLY=$'held\ncount 0' # it has nothing to lose
+  else
+    compare_contents "$storage" || return 0
+  fi
+  contents[state]=${REPLY%%$'\n'*}
+  lines=${REPLY#*$'\n'}
+  if [[ ${contents[state]} == emptied ]]; then
+    lines=${contents[text]#*$'\n'}
+  fi
+  replace_contents "${contents[state]} $kind $name $storage"$'\n'"$lines" ||
+    log_error "cannot write ${contents[file]}, so a loss of volume $name may not be noticed"
+}
+
+# restart_record STORAGE: replaces the record of a volume, if it has one, with that of its present files.
+restart_record() {
+  read_contents "$1" || return 0
+  forget_contents "$1"
+  record_contents "$1" "${contents[name]}" "${contents[kind]}"
+}
+
+# replace_contents TEXT: replaces the record in `contents`, unless another process has changed it since it was read.
+replace_contents() {
+  [[ $1 != "${contents[text]}" ]] || return 0
+  (
+    lock_records
+    if has_contents "${contents[file]}" "${contents[text]}"; then
+      write_durably "${contents[file]}" 0600 "$1"
+    fi
+  )
+}
+
+# --- Restoring ---
+
+# describe_restored STORAGE: returns in REPLY how much a restore has written. Fails if that is not a single byte.
+describe_restored() {
+  local storage=$1 files bytes
+  find_plain_directory "$storage" || return 1
+  read -r files bytes < <(count_volume_files "$REPLY")
+  REPLY="restored $files files with $bytes bytes in $storage"
+  REPLY=${REPLY/#restored 1 files/restored 1 file}
+  ((bytes > 0))
+}
+
+# set_files_aside STORAGE: moves all files of a volume that has no writer to a new directory, which only root can enter,
+# and returns that in REPLY. It is next to the volume, or on the system disk if that is a mount point. Exits on failure.
+set_files_aside() {
+  local directory parent target
+  directory_of "$1"
+  directory=$REPLY
+  parent=${directory%/*}
+  if mountpoint -q -- "$directory"; then
+    parent=$state_root
+    require_room_for "$directory" "$parent"
+  fi
+  { target=$(mktemp -d -- "$parent/${directory##*/}.before-restore.XXXXXX") &&
+    find "$directory" -mindepth 1 -maxdepth 1 ! -name '.herd-volume*' ! -name lost+found \
+      -exec mv --target-directory="$target" -- {} + &&
+    sync --file-system "$target" "$directory"; } ||
+    die "$failed" "failed to move the files of $directory to ${target:-$parent}; none was deleted"
+  REPLY=$target
+}
+
+# require_room_for DIRECTORY DESTINATION: exits unless the files of a volume take at most half of the free space there.
+require_room_for() {
+  local directory=$1 destination=$2 bytes
+  read -r _ bytes < <(count_volume_files "$directory")
+  { measure_space "$destination" && ((bytes <= (space[max_bytes] - space[bytes]) / 2)); } ||
+    die "$could_not_run" "the disk of $destination has no room for the present files of $directory; nothing was" \
+      "changed. Move them away, or restore to another path"
+}
+END_OF_RUNTIME_FILE
+
 # ==== host/data.sh ====================================================================================================
 add_runtime_file host/data.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -349,14 +569,20 @@ find_data() {
   REPLY=$name
 }
 
+# find_plain_directory STORAGE: returns in REPLY the directory of a volume. Fails if only a container can see its files.
+find_plain_directory() {
+  local storage=$1
+  REPLY=$storage
+  [[ $storage != /* ]] || return 0
+  inspect_volumes "$storage" || return 1
+  [[ ${docker_volume[$storage.driver]} == local && -z ${docker_volume[$storage.options]} ]] || return 1
+  REPLY=${docker_volume[$storage.mountpoint]}
+}
+
 # has_files STORAGE: tests whether the storage is not empty. If only a container could see that, it is assumed.
 has_files() {
-  local path=$1
-  if [[ $path != /* ]]; then
-    inspect_volumes "$path" || return 0
-    [[ ${docker_volume[$path.driver]} == local && -z ${docker_volume[$path.options]} ]] || return 0
-    path=${docker_volume[$path.mountpoint]}
-  fi
+  find_plain_directory "$1" || return 0
+  local path=$REPLY
   [[ ! -f $path ]] || return 0
   [[ -n $(find -H "$path" -mindepth 1 -maxdepth 1 ! -name '.herd-volume*' ! -name lost+found -print -quit \
     2>/dev/null) ]]
@@ -900,6 +1126,76 @@ print_recorders() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== host/list_volume.pl =============================================================================================
+add_runtime_file host/list_volume.pl <<'END_OF_RUNTIME_FILE'
+# list_volume.pl DIRECTORY: prints a line for each file below DIRECTORY, and for each subdirectory that has one:
+#
+#   file|directory IDENTITY SIZE MODIFIED visible|hidden NAME
+#
+# IDENTITY consists of the inode and its time of birth, because ext4 reuses inodes at once. An entry is hidden if a
+# part of its path starts with a dot. NAME is percent-encoded. After `$max_entries`, it prints `more` and stops. A
+# missing DIRECTORY is empty. Fails if DIRECTORY cannot be read.
+#
+# A container can replace an entry at any time, so this follows no link, and opens only directories.
+# Sources: open(2) and statx(2), which Perl has no function for.
+use strict;
+use Config;
+use Errno qw(ENOENT);
+use Fcntl qw(O_DIRECTORY O_NOFOLLOW O_RDONLY);
+
+my $max_entries = 10_000;
+my $max_depth = 64;
+my $entries = 0;
+
+my %statx_by_architecture = (x86_64 => 332, aarch64 => 291);
+my $SYS_statx = $statx_by_architecture{$Config{archname} =~ s/-.*//r};
+my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $STATX_BTIME) = (-100, 0x100, 0x800);
+
+sub path_of { return '/proc/self/fd/' . fileno(shift) }
+
+# Returns the time at which an entry was created, or 0 if its file system does not record that.
+sub birth_of {
+  my ($path) = @_;
+  my $result = "\0" x 256;
+  $SYS_statx && syscall($SYS_statx, $AT_FDCWD, $path, $AT_SYMLINK_NOFOLLOW, $STATX_BTIME, $result) == 0 or return 0;
+  my ($mask, $seconds, $nanoseconds) = unpack 'L @80 q L', $result;
+  return $mask & $STATX_BTIME ? "$seconds.$nanoseconds" : 0;
+}
+
+sub print_entry {
+  my ($type, $path, $name, $is_hidden) = @_;
+  my ($inode, $size, $modified) = (lstat $path)[1, 7, 9];
+  defined $inode or return;
+  $name =~ s/([^A-Za-z0-9._-])/sprintf '%%%02X', ord $1/ge;
+  print join(' ', $type, "$inode:" . birth_of($path), $size, $modified, $is_hidden ? 'hidden' : 'visible', $name), "\n";
+}
+
+# Prints what is below an open directory. Returns whether it has a file of its own.
+sub list_directory {
+  my ($directory, $depth, $is_in_hidden) = @_;
+  my $has_file;
+  opendir(my $names, path_of($directory)) or die "cannot list a directory: $!\n";
+  while ($entries <= $max_entries && defined(my $name = readdir $names)) {
+    next if $name eq '.' || $name eq '..' || ($depth == 0 && $name =~ /^\.herd-volume|^lost\+found\z/);
+    ++$entries;
+    my $path = path_of($directory) . "/$name";
+    my $is_hidden = $is_in_hidden || $name =~ /^\./;
+    lstat $path or next;
+    if (-f _ || -l _) {
+      print_entry('file', $path, $name, $is_hidden);
+      $has_file = 1;
+    } elsif (-d _ && $depth < $max_depth && sysopen(my $child, $path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW)) {
+      print_entry('directory', $path, $name, $is_hidden) if list_directory($child, $depth + 1, $is_hidden);
+    }
+  }
+  return $has_file;
+}
+
+sysopen(my $root, "$ARGV[0]/", O_RDONLY | O_DIRECTORY) or exit($! == ENOENT ? 0 : 1);
+list_directory($root, 0, 0);
+print "more\n" if $entries > $max_entries;
+END_OF_RUNTIME_FILE
+
 # ==== host/load_firewall.sh ===========================================================================================
 add_runtime_file host/load_firewall.sh <<'END_OF_RUNTIME_FILE'
 #!/bin/bash
@@ -1177,6 +1473,89 @@ read_marker() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== host/moved_names.sh =============================================================================================
+add_runtime_file host/moved_names.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The names of services that have moved since their client was deployed.
+#
+# A client's /etc/hosts follows a move at once. Until its update has succeeded, a boot or a rollback still runs the
+# script of its earlier release, which has the old address. state/CLIENT.moved therefore overrides that script. Its
+# first line is the directory of that release, and each further one is NAME:ADDRESS. The address is empty for a name
+# that leads to a container on this host.
+import common/files common/lists common/paths host/names
+
+# read_moved_names ARRAY_NAME CLIENT RELEASE: fills an array with the entries that override the script in RELEASE.
+read_moved_names() {
+  local -n overriding=$1
+  local file=$state_root/state/$2.moved release=$3
+  local -a lines=()
+  overriding=()
+  if [[ -r $file ]]; then
+    mapfile -t lines <"$file"
+  fi
+  if [[ ${lines[0]-} -ef $release ]]; then
+    overriding=("${lines[@]:1}")
+  fi
+}
+
+# drop_entries ARRAY_NAME NAME:[ADDRESS]...: removes the entries of these names from an array.
+drop_entries() {
+  local -n all_entries=$1
+  local entry
+  local -a remaining=()
+  shift
+  for entry in "${all_entries[@]}"; do
+    if ! is_listed "${entry%%:*}" "${@%%:*}"; then
+      remaining+=("$entry")
+    fi
+  done
+  all_entries=("${remaining[@]}")
+}
+
+# record_moved_names CLIENT RELEASE NAME:[ADDRESS]...: adds entries that override the script in RELEASE.
+record_moved_names() {
+  local client=$1 release=$2
+  local -a entries
+  shift 2
+  read_moved_names entries "$client" "$release"
+  drop_entries entries "$@"
+  write_durably "$state_root/state/$client.moved" 0644 "$(printf '%s\n' "$release" "${entries[@]}" "$@")"
+}
+
+# forget_moved_names CLIENT RELEASE: ends the overrides of a release that is deployed again, and so is up to date.
+forget_moved_names() {
+  local -a entries
+  read_moved_names entries "$1" "$2"
+  if ((${#entries[@]} > 0)); then
+    rm -- "$state_root/state/$1.moved"
+  fi
+}
+
+# redirect_names CLIENT NAME:[ADDRESS]...: changes only these names in the /etc/hosts of a client.
+redirect_names() {
+  local client=$1 line entry text=''
+  local file=$names_root/$client
+  shift
+  own_names "$file"
+  while IFS= read -r line; do
+    if ! is_listed "${line#* }" "${@%%:*}"; then
+      text+=$line$'\n'
+    fi
+  done <<<"$REPLY"
+  for entry in "$@"; do
+    if [[ $entry != *: ]]; then
+      text+="${entry#*:} ${entry%%:*}"$'\n'
+    fi
+  done
+
+  text=${text%$'\n'}
+  if grep -qxF -- "$host_names_marker" "$file"; then
+    text=$(with_host_names "$text")
+  fi
+  set_names "$client" "$text"
+}
+END_OF_RUNTIME_FILE
+
 # ==== host/names.sh ===================================================================================================
 add_runtime_file host/names.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -1418,7 +1797,7 @@ add_runtime_file host/records.sh <<'END_OF_RUNTIME_FILE'
 #   services/agent: exists if the host is an agent of this deployment
 #   volumes/NAME    "VOLUME PATH" for each directory or Docker volume that the service has written to
 #   anonymous/NAME  "VOLUME TARGET" for each anonymous volume of the service
-#   filled/NAME     the paths of those of its volumes that held data after the last run
+#   contents/       see contents.sh
 #   states          see volume_states.sh
 #   adopted/NAME    see adoptions.sh
 #   replaced        see adoptions.sh
@@ -1523,7 +1902,7 @@ write_log() (
   make_state_directory logs && mkdir -p -- "$directory" || return 1
   if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
     status=1
-    : >"$temporary" # the deployment needs the remaining space
+    : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
   mv -T -- "$temporary" "$directory/$(print_log_time "$id")-$id" && return "$status"
 )
@@ -1598,8 +1977,16 @@ check_space() {
   elif is_nearly_full inodes; then
     message="the disk of $path uses $REPLY% of its inodes; delete some files, or enlarge it"
   fi
-  report_check "$resource" space "$path" "$message"
+
+  if [[ -n $message && $status == 0 ]] && ! is_full bytes && ! is_full inodes; then
+    report_forecast "$resource" space "$path" "$message"
+  else
+    report_check "$resource" space "$path" "$message"
+  fi
 }
+
+# is_full bytes|inodes
+is_full() { is_nearly_full "$1" && ((REPLY >= 100)); }
 
 # is_nearly_full bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
 is_nearly_full() {
@@ -1931,6 +2318,15 @@ has_entry() { [[ -L $1 || -e $1 ]]; }
 # read_volume_file VOLUME PATH PATTERN: prints the lines of a file that match PATTERN. Fails unless it is a small,
 # regular file, and the relative PATH has no link.
 read_volume_file() { perl -e "${runtime_files['host/read_volume_file.pl']}" -- "$1" "$2" | accept_lines "$3"; }
+
+# list_volume VOLUME SECONDS: prints the output of list_volume.pl. Fails if that takes longer.
+list_volume() { timeout --kill-after=1 "$2" perl -e "${runtime_files['host/list_volume.pl']}" -- "$1"; }
+
+# count_volume_files VOLUME: prints the number of all regular files and their bytes, without those of herdc.
+count_volume_files() {
+  { (cd -- "$1" && find . \( -path ./lost+found -o -path './.herd-volume*' \) -prune -o -type f -printf '%s\n') ||
+    true; } 2>/dev/null | awk '{ bytes += $1 } END { printf "%.0f %.0f\n", NR, bytes }'
+}
 
 # write_volume_file VOLUME NAME TEXT: replaces an entry of the volume's own directory with a file that has TEXT and a
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.

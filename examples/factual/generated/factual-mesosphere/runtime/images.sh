@@ -10,7 +10,7 @@ add_runtime_file images/build.sh <<'END_OF_RUNTIME_FILE'
 # images/build.sh, which builds the images of a cluster in dependency order.
 import common/messages common/pins common/project docker/client docker/fetch docker/images
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
-import images/provide images/publish
+import images/provide images/publish docker/receive
 
 declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
@@ -24,6 +24,9 @@ build_main() {
   parse_build_options "$@"
 
   connect_to_engine
+  if [[ -z $is_dry_build ]]; then
+    settle_arrivals
+  fi
   read_builds
   locate_builds
   plan_builds
@@ -82,7 +85,7 @@ pull_bases() {
     print_line "$base: pull"
     report_build_step "$base" pull
     [[ -z $is_dry_build ]] || continue
-    with_login "${base%%/*}" docker_quiet pull "$base" ||
+    receive_images fetch with_login "${base%%/*}" docker_quiet pull "$base" ||
       die "$failed" "failed to pull $base (see Docker's error above)"
     report_build_done "$base" "$base"
   done
@@ -316,7 +319,7 @@ write_builds() {
   if has_contents "$builds_file" "$text"; then
     return 0
   fi
-  if ! { printf '%s\n' "$text" >"$builds_file.herd-new" && mv -T -- "$builds_file.herd-new" "$builds_file"; }; then
+  if ! write_durably "$builds_file" 0644 "$text"; then
     die "$failed" "the images were built, but $builds_file could not be written"
   fi
   has_written_builds=yes
@@ -1011,7 +1014,7 @@ add_runtime_file images/provide.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Making the selected image available in the engine: an up-to-date build is reused or fetched, and otherwise the image
 # is built. Builds are looked up by ID only, because any user of the engine can move a tag.
-import common/messages docker/fetch docker/images
+import common/messages docker/fetch docker/images docker/receive
 import images/built images/catalog images/checkout images/engine images/options images/progress images/run_builder
 
 # The results of provide_image. In a dry run, the IDs may be empty.
@@ -1088,7 +1091,7 @@ provide_new_build() {
   log "build ($selected_reference)"
   report_build_step "$selected_name" build
   [[ -z $is_dry_build ]] || return 0
-  run_builder "$is_tag_foreign" || die "$failed" \
+  receive_images build run_builder "$is_tag_foreign" || die "$failed" \
     "failed to build image $selected_name (see the builder's error above); the images before it are available"
   provided_engine_id=$REPLY
 }
@@ -1098,7 +1101,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file images/publish.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Passing the selected image on to the hosts, through the registry or in a bundle.
-import common/lists common/messages docker/bundles docker/client docker/fetch docker/images
+import common/files common/lists common/messages docker/bundles docker/client docker/fetch docker/images
 import images/built images/catalog images/engine images/options images/progress
 
 # Tests whether the build in herd.lock lacks the digest that --push gives it, or the file of --bundle=IMAGE.
@@ -1158,9 +1161,8 @@ bundle_image() {
   docker_quiet save --output "$file.herd-new" "$selected_reference" ||
     die "$failed" "failed to save $selected_reference"
   checksum=$(sha256sum <"$file.herd-new")
-  printf '# %s\n%s  %s\n' "$description" "${checksum%% *}" "${file##*/}" >"$file.sha256.herd-new"
   mv -T -- "$file.herd-new" "$file"
-  mv -T -- "$file.sha256.herd-new" "$file.sha256"
+  replace_file "$file.sha256" 0644 printf '# %s\n%s  %s\n' "$description" "${checksum%% *}" "${file##*/}"
 }
 END_OF_RUNTIME_FILE
 

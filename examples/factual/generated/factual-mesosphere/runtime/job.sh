@@ -4,11 +4,108 @@
 # The folder `job` of herdc's runtime, which import.sh loads. The line number in an error counts from
 # the start of its module.
 
+# ==== job/contents.sh =================================================================================================
+add_runtime_file job/contents.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# What the jobs that make and restore backups have to do with the contents of volumes; see host/contents.sh.
+import common/lists common/messages docker/containers host/contents host/data
+import job/definition job/results service/contents service/options service/settings service/volumes
+
+unfilled_storage=() # the result of find_unfilled_volumes
+
+# --- Backups ---
+
+# emptied_volume_flags ARRAY_NAME: updates the records of the volumes that the job only reads or backs up. If there
+# are any, appends the flag that sets HERD_EMPTIED_VOLUMES to the names of the emptied ones, separated by commas.
+emptied_volume_flags() {
+  local -n emptied_flags=$1
+  local storage name has_records=''
+  local -a sources names=()
+  find_source_storage sources
+  for storage in "${sources[@]}"; do
+    [[ -z ${writable_volumes[$storage]-} ]] || continue
+    read_contents "$storage" || continue
+    has_records=yes
+    name=${contents[name]}
+    record_contents "$storage" "$name" "${contents[kind]}"
+    if [[ ${contents[state]} == emptied ]] && ! is_listed "$name" "${names[@]}"; then
+      names+=("$name")
+      log "$(describe_loss "$name" "$storage")"
+    fi
+  done
+  if [[ -n $has_records ]]; then
+    join_with , "${names[@]}"
+    emptied_flags+=("--env=HERD_EMPTIED_VOLUMES=$REPLY")
+  fi
+}
+
+# find_source_storage ARRAY_NAME: fills an array with the job's own volumes, and those of the services in `backs_up`.
+find_source_storage() {
+  local -n source_storage=$1
+  local name id number
+  source_storage=("${volume_storage[@]}")
+  for name in "${backs_up[@]}"; do
+    id=${container_named[$name]-}
+    { [[ -n $id ]] && inspect_containers "$id"; } || continue
+    for number in ${container[$id.mounts]}; do
+      mounted_storage "$id" "$number"
+      source_storage+=("$REPLY")
+    done
+  done
+}
+
+# --- Restores ---
+
+# restored_storage_of_run ARRAY_NAME: fills an array with the volumes that this run must fill. An option, such as
+# --print-time, asks for something else. A deployment checks its restores itself; see deploy/moves.sh.
+restored_storage_of_run() {
+  local -n to_fill=$1
+  local i
+  to_fill=()
+  [[ -z ${options[moving]} && ${further_args[0]-} != --* ]] || return 0
+  for i in "${!volume_storage[@]}"; do
+    if is_listed "${volume[$i.name]}" "${restores[@]}" && [[ -z ${volume[$i.is_transient]} ]] &&
+      find_plain_directory "${volume_storage[i]}"; then
+      to_fill+=("${volume_storage[i]}")
+    fi
+  done
+}
+
+# Sets `unfilled_storage` to those of these volumes that have no data before the run.
+find_unfilled_volumes() {
+  local storage
+  local -a restored
+  restored_storage_of_run restored
+  for storage in "${restored[@]}"; do
+    describe_restored "$storage" || unfilled_storage+=("$storage")
+  done
+}
+
+# Makes a successful run fail if it has left one of these volumes without data. Otherwise logs what they hold. Only a
+# run that has filled an empty volume ends its loss, because a job may also succeed by doing nothing.
+verify_restore() {
+  local storage
+  local -a restored
+  [[ ${last_run[result]} == succeeded ]] || return 0
+  restored_storage_of_run restored
+  for storage in "${restored[@]}"; do
+    if ! describe_restored "$storage"; then
+      record_failure "${last_run[id]}" "${last_run[key]}" "it has written no data to $storage"
+      return 0
+    fi
+    log "$REPLY"
+    if is_listed "$storage" "${unfilled_storage[@]}"; then
+      restart_record "$storage"
+    fi
+  done
+}
+END_OF_RUNTIME_FILE
+
 # ==== job/decision.sh =================================================================================================
 add_runtime_file job/decision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import docker/containers docker/images host/inventory job/definition job/results job/timer
+import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
 import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
 import service/options service/settings service/volumes
 
@@ -91,7 +188,10 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if succeeded_at "$job_key"; then
+  if is_guard && { [[ $job_action != keep ]] || find_guard_argument; }; then
+    job_action=run
+    return 0
+  elif succeeded_at "$job_key"; then
     if [[ $job_action != keep ]]; then
       add_change "this definition has already succeeded, so the job does not run again"
     fi
@@ -101,6 +201,8 @@ decide_to_run() {
   job_action=run
   if [[ ($run_state == running || $run_state == ended) && $run_key == "$job_key" ]]; then
     add_change "an earlier deployment started this run; it is repeated only if it failed"
+  elif [[ ${last_run[result]} == succeeded ]]; then
+    add_change "the data is older than the last run, which ended ${last_run[detail]}"
   elif [[ ${last_run[key]} == "$job_key" ]]; then
     add_change "the last run failed ${last_run[detail]}"
   fi
@@ -154,6 +256,8 @@ import service/definition service/description service/image service/inputs servi
 image_source=''   # identifies the source of the image; empty if it is unknown
 timeout_seconds=0 # 0 for no limit
 calendar=()       # the OnCalendar values of a scheduled job
+backs_up=()       # the services of whose data it makes a backup
+restores=()       # the names of the volumes that it fills from a backup
 
 job_directory=''   # see above
 job_key=''         # a hash of what the job does; a job without a schedule runs once for each key
@@ -198,12 +302,42 @@ write_job_file() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== job/guard.sh ====================================================================================================
+add_runtime_file job/guard.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# A job with `guards`, which decides whether the services may start on some volumes. The standard library uses one to
+# refuse an empty volume that has backups, and to give the backups to the current copy of the data.
+#
+# Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
+import service/options service/settings
+
+is_guard() { ((${#guarded_volumes[@]} > 0)); }
+
+# Returns in REPLY the further argument of this run: --claim after a move, or --init if --init-volume names a guarded
+# volume. Fails if there is none.
+find_guard_argument() {
+  local name
+  is_guard || return 1
+  if [[ -n ${options[claim]} ]]; then
+    REPLY=--claim
+    return 0
+  fi
+  for name in "${guarded_volumes[@]}"; do
+    if is_given_up "$name"; then
+      REPLY=--init
+      return 0
+    fi
+  done
+  return 1
+}
+END_OF_RUNTIME_FILE
+
 # ==== job/main.sh =====================================================================================================
 add_runtime_file job/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
-import common/messages common/outcomes common/paths common/pins common/project common/report
-import job/decision job/definition job/outcomes job/results job/run job/timer
+import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
+import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/contents
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
 import service/settings service/status service/volumes
@@ -228,7 +362,7 @@ Options:
   --images        List the job's image
   --pull          Only fetch that image
   --init-volume=[HOST:]VOLUME
-                  Start with an empty VOLUME after its data on this host has been lost
+                  Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change
@@ -322,12 +456,13 @@ begin_job_changes() {
   require_kept_data
   require_usable_external_data
   create_volumes
+  accept_losses
   remove_outdated_containers
 }
 
 deploy_job() {
   if [[ -n ${HERD_BOOT-} ]]; then
-    if [[ $job == once ]] && ! succeeded_at "$job_key"; then
+    if [[ $job == once ]] && ! is_guard && ! succeeded_at "$job_key"; then
       die "$failed" "job $service has not succeeded, and jobs do not run at boot"
     fi
     print_service_report ''
@@ -341,13 +476,21 @@ deploy_job() {
   decide_job
   log_action "$job_action"
   record_volumes rename
+  if is_guard && [[ $job_action == run ]]; then
+    write_job_file succeeded '' # otherwise, an earlier success would excuse a failure of this run
+  fi
   if [[ $job_action != keep ]]; then
     install_job
+    flush_host
   fi
   if [[ $job_action == run ]]; then
+    if find_guard_argument; then
+      load_desired_state "$REPLY" # which keeps `job_key`
+    fi
     run_job
     conclude_run on_failure
   fi
+  record_volume_contents
   print_service_report "$job_action"
 }
 
@@ -409,7 +552,9 @@ run_job_now() {
   elif ((${#further_args[@]} > 0)); then
     die "$waiting" "job $service is already running"
   fi
+  find_unfilled_volumes
   run_job
+  verify_restore
   conclude_run always
   print_service_report ''
 }
@@ -461,6 +606,7 @@ describe_job_state() {
   report_string last_success "$(print_last_success)"
   report_string next_run "$(print_next_run)"
   report_missing_images
+  report_emptied_volumes
   print_service_report "$job_action"
   if [[ -n ${options[checks]} ]]; then
     check_job_outcomes
@@ -473,13 +619,14 @@ add_runtime_file job/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes job/decision
+import common/messages common/outcomes job/decision service/contents
 import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
 
 # Runs all checks of the job, after decide_job.
 check_job_outcomes() {
   local error
   check_volume_space
+  check_volume_contents
   report_unreferenced_connections
   # Only root can read the secrets.
   [[ $job != once && $job_action == keep && $EUID == 0 ]] || return 0
@@ -509,7 +656,7 @@ add_runtime_file job/results.sh <<'END_OF_RUNTIME_FILE'
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
 import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings
+import service/containers service/description service/settings docker/flush
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -610,6 +757,9 @@ focus_on_present_definition() {
 record_run() {
   local key=${last_run[key]} result=${last_run[result]} detail=${last_run[detail]} earlier=''
   if [[ $result == succeeded ]]; then
+    if [[ $job != scheduled ]]; then # nothing would make up for its lost results
+      flush_mounts "${last_run[id]}"
+    fi
     if [[ $job == once ]] && ! succeeded_at "$key"; then
       if [[ -e $job_directory/succeeded ]]; then
         earlier=$(<"$job_directory/succeeded")$'\n'
@@ -659,7 +809,7 @@ add_runtime_file job/run.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
-import host/removal job/definition job/results
+import host/removal job/contents job/definition job/results
 import service/containers service/create service/data_guards service/definition service/gate service/health
 import service/isolation service/lock service/secrets service/settings
 
@@ -682,7 +832,7 @@ lock_run() {
   require_inventory
 }
 
-# Replaces the container with one that has not been started.
+# create_job_container [FLAG...]: replaces the container with one that has not been started.
 create_job_container() {
   local name
   if exists "$service"; then
@@ -694,7 +844,7 @@ create_job_container() {
       remove_container --volumes "$name" # those of a job would pile up
     fi || die "$could_not_run" "cannot remove the previous container $service"
   fi
-  create_container "$service" "${plain_flags[@]}" "--label=org.herdc.job=$job_key" ||
+  create_container "$service" "${plain_flags[@]}" "$@" "--label=org.herdc.job=$job_key" ||
     die "$could_not_run" "failed to create container $service"
   inspect_run
 }
@@ -702,11 +852,13 @@ create_job_container() {
 # Runs the job, or completes a run that has lost its script, and records the result.
 run_job() {
   local status=0
+  local -a run_flags=()
   if [[ $run_state == running ]]; then
     announce_running
   else
     require_only_writer
-    create_job_container
+    emptied_volume_flags run_flags
+    create_job_container "${run_flags[@]}"
     commit_access || die "$could_not_run" "failed to unload the previous firewall rules"
     start_container "$service" || status=$?
     if ((status != 0)); then

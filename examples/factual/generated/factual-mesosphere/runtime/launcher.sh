@@ -691,7 +691,7 @@ send() {
 # request METHOD PATH [BODY]: sends one request with the file $work/BODY. Fails if its outcome is unknown.
 request() {
   local verb=$1 path=$2 body=${3-}
-  : >"$work/response"
+  : >"$work/response" || abort_unwritable
   status=$(limit_download send "$path" --max-time 60 --request "$verb" --header 'Accept: application/json' \
     --header 'Content-Type: application/json' ${body:+--data-binary "@$work/$body"} \
     --output "$work/response" --write-out '%{http_code}' 2>"$work/stderr") || status=000
@@ -740,11 +740,11 @@ fetch() {
   local file=$1 path=$2 condition=${3:-true}
   api GET "$path"
   if [[ $status == 404 ]]; then
-    echo null >"$work/response"
+    echo null >"$work/response" || abort_unwritable
   elif ! holds response --slurp "length == 1 and (.[0] | $condition)" 2>/dev/null; then
     abort "$could_not_run" "unexpected response to $path from ${addresses[0]}, which may not be $server"
   fi
-  mv -- "$work/response" "$work/$file"
+  mv -- "$work/response" "$work/$file" || abort_unwritable
 }
 END_OF_RUNTIME_FILE
 
@@ -794,7 +794,7 @@ holds() { query "$1" -e "${@:2}" >/dev/null; }
 # edit FILE [OPTION]... FILTER: replaces $work/FILE with the result of jq.
 edit() {
   query "$@" >"$work/edited" || abort "$failed" "cannot process the state of $id"
-  mv -- "$work/edited" "$work/$1"
+  mv -- "$work/edited" "$work/$1" || abort_unwritable
 }
 
 # digest_of FILE PROGRAM: prints a digest of the result. Adding 0 makes all versions of jq print a number alike.
@@ -1311,7 +1311,7 @@ print_error() { print_lines "$script_name: " <<<"$*" >&2; }
 record_error() {
   print_error "$@"
   if [[ -n $work ]]; then
-    printf '%s\n' "$*" >>"$work/error"
+    printf '%s\n' "$*" >>"$work/error" || print_error "cannot add this error to the report"
   fi
 }
 
@@ -1320,6 +1320,8 @@ abort() {
   record_error "${@:2}"
   exit "$1"
 }
+
+abort_unwritable() { abort "$could_not_run" "cannot write to the temporary directory $work"; }
 
 # raise STATUS: records a result that does not stop the script. The lowest status wins, so a failure outranks a timeout.
 raise() {

@@ -189,7 +189,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file mesos/differences.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The desired, the present and the running flags of the agent, and their differences.
-import agent/address agent/log agent/values common/messages common/this_host mesos/values
+import agent/address agent/log agent/values common/files common/messages common/this_host mesos/values
 
 # Flag values by file name, plus two pseudo-flags: `zk-address` (/etc/mesos/zk) and `package-version`.
 declare -gA desired=() present=() running=()
@@ -316,12 +316,15 @@ work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
 # Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
 checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
 
-write_running() {
+print_desired() {
   local name
   for name in "${!desired[@]}"; do
     printf '%s=%s\n' "$name" "${desired[$name]}"
-  done | sort >"$store/running.new"
-  mv -T "$store/running.new" "$store/running"
+  done | sort
+}
+
+write_running() {
+  replace_file "$store/running" 0644 print_desired
   rm -f "$store/untried"
 }
 
@@ -389,7 +392,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file mesos/init.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Starting and disabling services, with systemd or Upstart.
-import agent/log agent/private_files agent/services agent/values common/messages mesos/package
+import agent/log agent/private_files agent/services agent/values common/files common/messages mesos/package
 
 settle_seconds=5 # how long the agent must stay up after a restart
 
@@ -472,22 +475,15 @@ disable_systemd_service() {
 }
 
 disable_upstart_service() {
-  local override=/etc/init/$1.override
+  local override=/etc/init/$1.override text=''
   if [[ -f $override ]] && grep -qx manual "$override"; then
     return 0
   fi
   begin_change "add: disable the service $1" || return 0
-  mkdir -p /etc/init
-  {
-    if [[ -f $override ]]; then
-      cat "$override"
-    fi
-    if [[ -s $override && -n $(tail -c 1 "$override") ]]; then
-      printf '\n' # the file has no final newline
-    fi
-    printf 'manual\n'
-  } >"/etc/init/.$1.herd-new"
-  mv -T "/etc/init/.$1.herd-new" "$override"
+  if [[ -s $override ]]; then
+    text=$(<"$override")$'\n'
+  fi
+  write_durably "$override" 0644 "${text}manual"
   if is_active "$1"; then
     stop_service "$1"
   fi
@@ -514,7 +510,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file mesos/package.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Installing the Mesos package.
-import agent/log agent/values common/apt common/messages mesos/differences mesos/values
+import agent/log agent/values common/apt common/files common/messages mesos/differences mesos/values
 
 # installed_version PACKAGE
 installed_version() {
@@ -538,30 +534,22 @@ require_mesos() {
 
 # put_file PATH CONTENT: writes a file atomically. apt ignores the temporary name.
 put_file() {
-  local directory=${1%/*} name=${1##*/}
   if [[ -f $1 && $(cat "$1") == "$2" ]]; then
     return 0
   fi
   begin_change "update in place: $1" || return 0
-  mkdir -p "$directory"
-  printf '%s\n' "$2" >"$directory/.$name.herd-new"
-  chmod 0644 "$directory/.$name.herd-new"
-  mv -T "$directory/.$name.herd-new" "$1"
+  write_durably "$1" 0644 "$2"
 }
 
 same_bytes() { [[ -f $2 && $(sha256sum <"$1") == "$(sha256sum <"$2")" ]]; }
 
 put_key() {
-  local directory=/${package_key%/*}
   if same_bytes "$tree/$package_key" "/$package_key"; then
     return 0
   fi
   begin_change "update in place: /$package_key" || return 0
-  mkdir -p "$directory"
-  cp "$tree/$package_key" "$directory/.key.herd-new"
-  chmod 0644 "$directory/.key.herd-new"
-  apt_supports_signed_by || apt-key add "$directory/.key.herd-new" >/dev/null
-  mv -T "$directory/.key.herd-new" "/$package_key"
+  apt_supports_signed_by || apt-key add "$tree/$package_key" >/dev/null
+  replace_file "/$package_key" 0644 cat "$tree/$package_key"
 }
 
 # Tests whether apt supports `signed-by`. Versions before 1.1, such as Ubuntu 14.04's, do not.
@@ -886,15 +874,17 @@ stagger_restart() {
 }
 
 roll_back() {
-  local before
+  local before rejected
   if ! before=$(readlink "$store/previous"); then
     log_error "no previous flags to roll back to; the new flags remain in /etc/$program"
     return 0
   fi
-  log_error "rolled back to the previous flags; the failed ones are in $store/$(readlink "$store/current")"
+  set_step "rolling back to the previous flags in $store/$before"
+  rejected=$(readlink "$store/current")
   replace_link "$before" "$store/current"
   link
   rm -f "$store/untried"
+  log_error "rolled back to the previous flags; the failed ones are in $store/$rejected"
   start_agent || true
 }
 
@@ -915,7 +905,8 @@ restart_agent() {
     log_error "$program did not stay up; see its log"
   fi
   local restored=''
-  if restore_agent_files; then
+  if has_previous_agent_files && restore_agent_files; then
+    log_error "rolled back to the previous secrets and variables"
     restored=yes
   fi
   if [[ -n $changed || -e $store/untried ]]; then

@@ -393,6 +393,7 @@ prepare_directories() {
       manual_step "$directory exists but is not a directory"
     elif begin_change "add: the directory $directory"; then
       mkdir -p -- "$directory"
+      sync -- "$directory" # the script's barrier leaves out the data disks
     fi
   done
 }
@@ -1053,7 +1054,7 @@ add_runtime_file prepare/kernel.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Memory accounting, without which Docker cannot enforce `memory`. Only cgroup v1 needs options on the kernel's command
 # line for it.
-import common/messages common/paths prepare/steps
+import common/files common/messages common/paths prepare/steps
 
 readonly accounting_options='cgroup_enable=memory swapaccount=1'
 readonly grub_file=$system_root/etc/default/grub
@@ -1072,17 +1073,21 @@ prepare_kernel() {
   fi
 }
 
+# print_edited_grub FILE
+print_edited_grub() {
+  cat -- "$1" && printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\""
+}
+
 # Appends a line instead of editing one. A shell reads the file, so this works with any existing quoting. The backup
 # exists until update-grub has succeeded.
 edit_grub() {
-  local old=$grub_file.herd-old new=$grub_file.herd-new
+  local old=$grub_file.herd-old permissions
   if [[ -e $old ]]; then # left by an interrupted run
     mv -T -- "$old" "$grub_file"
   fi
   cp -p -- "$grub_file" "$old"
-  cp -p -- "$grub_file" "$new"
-  printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\"" >>"$new"
-  mv -T -- "$new" "$grub_file"
+  permissions=$(stat --format=%a -- "$old")
+  replace_file "$grub_file" "$permissions" print_edited_grub "$old"
 
   if ! update-grub; then
     mv -T -- "$old" "$grub_file" # so that the next run tries again
@@ -1131,7 +1136,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file prepare/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
-import common/messages common/paths common/project common/report common/this_host
+import common/flush common/messages common/paths common/project common/report common/this_host
 import host/conflicts host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/encryption
 import prepare/firewall prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer
@@ -1212,6 +1217,9 @@ prepare_main() {
     names) prepare_names ;;
     owner) prepare_owner "${service_names[@]}" ;;
   esac
+  if [[ ${#setup_changes[@]} != 0 && -z $is_dry_preparation ]]; then
+    flush_host_files "$system_root/boot"
+  fi
   report_preparation
 }
 

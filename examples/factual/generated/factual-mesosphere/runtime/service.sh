@@ -239,9 +239,10 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/begin.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host docker/client docker/containers host/ownership
+import common/messages common/this_host docker/client docker/containers host/ownership service/contents
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
+import service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -275,6 +276,9 @@ lock_and_inspect() {
   local -a strangers
   lock_service
   find_inputs strict
+  if find_damaged_copy; then
+    die_of_damaged_copy "$REPLY"
+  fi
   read_service_containers
   # One call serves all later questions. Whatever fails here is asked for again when it is needed.
   running_strangers strangers
@@ -290,6 +294,7 @@ begin_changes() {
   require_kept_data
   require_released_volumes
   create_volumes
+  accept_losses
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
 }
 END_OF_RUNTIME_FILE
@@ -576,37 +581,11 @@ END_OF_RUNTIME_FILE
 # ==== service/completion.sh ===========================================================================================
 add_runtime_file service/completion.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Services that run once, such as one that initializes a volume. They need no field of their own, as in Compose.
-import common/paths common/project docker/containers docker/images host/records
-import service/containers service/definition service/image service/phase service/settings service/stop
+# Services that run once, such as one that initializes a volume. They declare `completes`.
+import common/project docker/containers host/records
+import service/containers service/phase service/settings service/stop
 
-# The next two functions tell the kind of the check from the definition and the image.
-has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
-
-has_command_check() {
-  [[ -z ${flag_value['no-healthcheck']-} ]] &&
-    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]
-}
-
-# Tests for the official image of a database with a volume. Without one, it may only run a client.
-is_database_server() {
-  local flag
-  ((${#data_versions[@]} > 0)) || return 1
-  for flag in "${flags[@]}"; do
-    if [[ $flag == --mount=* && $flag != *,readonly* && $flag != *"source=$state_root/"* ]]; then
-      return 0
-    fi
-  done
-  return 1
-}
-
-# Tests whether the service may be one that runs once: Docker does not restart it after a success, and it has neither a
-# port nor a health check, and is no database with a volume.
-may_complete() {
-  [[ ${flag_value[restart]-} =~ ^(no|on-failure(:[0-9]+)?)$ ]] || return 1
-  [[ -z ${flag_value[publish]-}${flag_value[expose]-}${host_network_ports[*]} ]] || return 1
-  ! has_request_check && ! has_command_check && ! is_database_server
-}
+may_complete() { [[ -n $completes ]]; }
 
 # has_completed ID: tests whether an inspected container of such a service has done its work.
 has_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
@@ -791,6 +770,127 @@ find_predecessors() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/contents.sh =============================================================================================
+add_runtime_file service/contents.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
+import common/lists common/messages common/outcomes common/project common/report common/this_host
+import docker/containers host/contents host/data host/records
+import service/changes service/containers service/options service/settings service/volumes
+
+# is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
+# leaves that to a service that writes to it.
+is_recorded_volume() {
+  local i=$1
+  [[ ${volume[$i.name]} != - && -n ${volume[$i.is_writable]} && ${volume[$i.type]} =~ ^(directory|named)$ ]] || return 1
+  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+}
+
+# record_volume INDEX: updates the record of a volume, and sets `contents`.
+record_volume() {
+  local i=$1 kind=single
+  if [[ -n ${volume[$i.is_transient]} ]]; then
+    kind=transient
+  elif [[ -n ${volume[$i.is_replicated]} ]] && ((${#hosts[@]} > 1)); then
+    kind=replicated
+  fi
+  record_contents "${volume_storage[i]}" "${volume[$i.name]}" "$kind"
+}
+
+# Updates the records of all volumes.
+record_volume_contents() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_recorded_volume "$i"; then
+      record_volume "$i"
+    fi
+  done
+}
+
+# is_emptied_volume INDEX: tests whether a volume that is not transient was emptied. Changes nothing.
+is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volume_storage[$1]}"; }
+
+# Reports the check `data` for each volume that the service has written to, and updates its record.
+check_volume_contents() {
+  local i message
+  [[ -O $owners/$deployment ]] || return 0 # only root can read the volumes and their records
+  for i in "${!volume_storage[@]}"; do
+    { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
+    record_volume "$i"
+    message=''
+    if [[ ${contents[state]} == emptied ]]; then
+      message=$(describe_loss "${volume[$i.name]}" "${volume_storage[i]}")
+    fi
+    report_check "$service" data "${volume_storage[i]}" "$message"
+  done
+}
+
+# describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
+describe_loss() {
+  local name=$1 storage=$2
+  echo "volume $name has lost nearly all files that it had in $storage; run \`herdc deploy --restore $name\`, or" \
+    "accept that with \`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set" \
+    "\`transient = true\`"
+}
+
+# Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
+require_filled_volumes() {
+  local id=${container_named[$service]-} i storage
+  if [[ -n $job ]] || { [[ -n $id ]] && is_running "$id"; }; then
+    return 0
+  fi
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    if is_recorded_volume "$i" && ! is_given_up "$storage" && ! has_files "$storage" && is_emptied_volume "$i"; then
+      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
+        "\`herdc deploy --restore ${volume[$i.name]}\`, or use $(init_option "$storage") to start $service with an" \
+        "empty volume"
+    fi
+  done
+}
+
+# --- Accepting a loss ---
+
+# is_accepted_loss INDEX: tests whether --init-volume names a volume that was emptied.
+is_accepted_loss() { is_recorded_volume "$1" && is_given_up "${volume_storage[$1]}" && is_emptied_volume "$1"; }
+
+# Adds the losses that accept_losses would accept to `changes`.
+find_accepted_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      add_change "the loss of the files of volume ${volume[$i.name]} is accepted"
+    fi
+  done
+}
+
+# Starts a new record for each emptied volume that --init-volume names.
+accept_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      restart_record "${volume_storage[i]}"
+      log "accepted the loss of the files of volume ${volume[$i.name]}"
+    fi
+  done
+}
+
+# --- Restoring ---
+
+# Adds the emptied volumes of --restoring to the report. A restore may replace their new files.
+report_emptied_volumes() {
+  local i
+  local -a names=()
+  for i in "${!volume_storage[@]}"; do
+    if is_listed "${volume_storage[i]}" "${restored_storage[@]}" && is_recorded_volume "$i" &&
+      is_emptied_volume "$i"; then
+      names+=("${volume[$i.name]}")
+    fi
+  done
+  report_list emptied "${names[@]}"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/copies.sh ===============================================================================================
 add_runtime_file service/copies.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -799,8 +899,8 @@ add_runtime_file service/copies.sh <<'END_OF_RUNTIME_FILE'
 # The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
-import common/messages common/paths docker/answers
-import service/definition service/image service/inputs service/isolation service/secrets service/settings
+import common/flush common/messages common/paths docker/answers
+import service/damage service/definition service/image service/inputs service/isolation service/secrets service/settings
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {
@@ -846,6 +946,20 @@ stage_inputs() {
   stage_mount_points
   validate_inputs
   reserve_mounts
+  flush_staged_inputs
+}
+
+# Writes the staged files and their digests to the disk. They are installed as hard links, so a power failure cannot
+# leave an installed copy empty.
+flush_staged_inputs() {
+  local kind
+  local -a paths=()
+  for kind in $(used_kinds); do
+    paths+=("$state_root/$kind/$service.next")
+  done
+  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to $state_root/state"
+  staged_digests_file
+  flush_trees "${paths[@]}" "$REPLY"
 }
 
 # is_private_input INDEX: tests whether only the container's user may read an input. A secret from a file of the host
@@ -956,6 +1070,7 @@ install_inputs() {
     if [[ ! -d $copies.prev ]]; then
       rm -rf -- "$copies.aside"
       cp -a -- "$copies" "$copies.aside"
+      flush_trees "$copies.aside"
       mv -T -- "$copies.aside" "$copies.prev"
     fi
     sync_files "$copies.next" "$copies"
@@ -967,7 +1082,8 @@ install_inputs() {
 commit_inputs() {
   local kind used
   has_inputs || [[ -e $state_root/state/$service ]] || return 0
-  record_inputs || log_error "cannot write to $state_root/state: the next run will treat these files as changed"
+  { record_inputs && staged_digests_file && rm -f -- "$REPLY"; } ||
+    log_error "cannot write to $state_root/state: the next run will treat these files as changed"
   remove_copies .prev
 
   used=$(used_kinds)
@@ -981,23 +1097,32 @@ commit_inputs() {
   fi
 }
 
-# Brings back the previous files, if new ones have been installed but not committed.
+# Brings back the previous files, if new ones have been installed but not committed. If that fails, logs an error and
+# keeps the backup, from which the next rollback starts again.
 restore_inputs() {
-  local kind copies
+  local kind copies status=0
   has_previous_copies || return 0
   log_error "restoring the previous files"
-  remove_copies .next
+  remove_copies .next || log_error "cannot remove the staged files of $service"
   for kind in "${all_kinds[@]}"; do
     copies=$state_root/$kind/$service
-    if [[ -d $copies.prev ]]; then
-      sync_files "$copies.prev" "$copies" && rm -rf -- "$copies.prev"
+    [[ -d $copies.prev ]] || continue
+    if sync_files "$copies.prev" "$copies"; then
+      remove_backup "$copies" || log_error "cannot remove the backup of $copies"
+    else
+      log_error "cannot restore $copies (see the error above); the previous files are in $copies.prev"
+      status=1
     fi
   done
+  return "$status"
 }
+
+# remove_backup COPIES: renames it first, because a later rollback would take a part of the files for the whole.
+remove_backup() { rm -rf -- "$1.aside" && mv -T -- "$1.prev" "$1.aside" && rm -rf -- "$1.aside"; }
 
 # --- Changing a mounted directory ---
 
-# sync_files FROM TO: copies each file below FROM to TO, and deletes all other files there. Existing directories are
+# sync_files FROM TO: links each file below FROM into TO, and deletes all other files there. Existing directories are
 # kept, because they may be mounted.
 sync_files() (
   local from=$1 to=$2 file copy
@@ -1018,7 +1143,7 @@ sync_files() (
 
   for file in "$to"/*; do
     if [[ ! -e $from/${file##*/} ]]; then
-      rm -rf -- "$file"
+      rm -rf -- "$file" || return 1
     fi
   done
 )
@@ -1037,7 +1162,7 @@ is_unit() {
 # sync_unit FROM TO: replaces a directory as a whole. sync_files deletes the previous one.
 sync_unit() {
   local from=$1 to=$2 temporary=${2%/*}/.${2##*/}
-  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -a -- "$from" "$temporary.herd-new" || return 1
+  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -al -- "$from" "$temporary.herd-new" || return 1
   if [[ -e $to ]]; then
     mv -T -- "$to" "$temporary.herd-old" || return 1
   fi
@@ -1057,7 +1182,8 @@ sync_file() {
     chown --reference="$from" -- "$to" && chmod --reference="$from" -- "$to" || return 1
     return 0
   done
-  cp -a -- "$from" "$temporary" && mv -T -- "$temporary" "$to"
+  [[ ! $from -ef $to ]] || return 0 # an interrupted run has linked it
+  ln -f -- "$from" "$temporary" && mv -T -- "$temporary" "$to"
 }
 END_OF_RUNTIME_FILE
 
@@ -1067,7 +1193,7 @@ add_runtime_file service/create.sh <<'END_OF_RUNTIME_FILE'
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
 import service/containers service/description service/image service/isolation service/names service/network
-import service/options service/secrets service/settings service/volumes
+import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {
@@ -1082,6 +1208,7 @@ create_container() {
     identity_flags added own
   fi
   prepare_network
+  flush_arrivals
 
   # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
   record_containers "$name"
@@ -1190,14 +1317,63 @@ release_stale_port() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/damage.sh ===============================================================================================
+add_runtime_file service/damage.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Recognizing a damaged copy of a secret.
+#
+# Without $HERD_SECRETS, as at boot and in a timer, the source of a delivered secret is its copy. A copy that differs
+# from its digest is therefore no change. The digests are those in state/SERVICE, and those in state/SERVICE.staged,
+# which has the lines of each version that has been staged or replaced since the last commit. One of these is installed
+# after an interrupted run or a rollback.
+import common/messages common/paths service/settings
+
+# staged_digests_file: returns its path in REPLY.
+staged_digests_file() { REPLY=$state_root/state/$service.staged; }
+
+# record_staged_digests LINES: adds these lines and the recorded ones to state/SERVICE.staged, without flushing it.
+record_staged_digests() {
+  local lines=$1 recorded=$state_root/state/$service
+  if [[ -r $recorded ]]; then
+    lines+=$'\n'$(<"$recorded")
+  fi
+  staged_digests_file
+  make_state_directory state && (umask 077 && printf '%s\n' "$lines" >>"$REPLY")
+}
+
+# is_damaged_copy SOURCE DIGEST: tests whether the source of an input is a copy that has never had the contents with
+# that salted digest. A copy without any recorded digest passes.
+is_damaged_copy() {
+  local source=$1 present=${2%%,*} file kind name digest has_digest=''
+  [[ $source == "$state_root"/@(secrets|env-secrets)/"$service"/* && -f $source ]] || return 1
+  for file in "$state_root/state/$service"{,.staged}; do
+    [[ -r $file ]] || continue
+    while read -r kind name digest _; do
+      [[ $source == "$state_root/$kind/$service/$name" ]] || continue
+      [[ ${digest%%,*} != "$present" ]] || return 1
+      has_digest=yes
+    done <"$file"
+  done
+  [[ -n $has_digest ]]
+}
+
+# die_of_damaged_copy FILE
+die_of_damaged_copy() {
+  local copy=$1
+  local alternative=", or set HERD_SECRETS to a directory that contains the file ${copy##*/}"
+  die "$could_not_run" "secret ${copy##*/} is damaged: $copy differs from its digest; nothing was changed." \
+    "Run \`herdc deploy\`$(advice "$alternative" '')"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/data_guards.sh ==========================================================================================
 add_runtime_file service/data_guards.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
-import common/lists common/messages common/paths common/project docker/containers docker/images
-import host/data host/inventory host/records host/removal host/storage host/volume_states
-import service/anonymous_volumes service/containers service/definition service/description service/image
-import service/inputs service/markers service/options service/secrets service/settings service/volumes
+import common/lists common/messages common/paths docker/containers docker/images
+import host/data host/inventory host/removal host/storage host/volume_states
+import service/anonymous_volumes service/containers service/contents service/definition service/description
+import service/image service/inputs service/markers service/options service/secrets service/settings service/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -1231,7 +1407,7 @@ require_valid_copies() {
   case ${options[mode]}:${options[moving]}:${job:+job} in
     plan:yes:*) return 0 ;;
     test:*) accepted+=(complete) ;;
-    *:yes:job) accepted+=(incoming frozen) ;;
+    *:yes:job) accepted+=(incoming complete frozen) ;;
   esac
 
   read_volume_states
@@ -1346,39 +1522,6 @@ find_replaced_container() {
     exists "$service.prev" || return 0
   fi
   exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
-}
-
-# --- Emptied volumes ---
-#
-# A database starts afresh in an empty directory. A running service may empty its volume, so only a stopped one is
-# refused.
-
-# Records which of the volumes hold data.
-record_filled_volumes() {
-  local storage
-  local -a filled=()
-  for storage in "${!writable_volumes[@]}"; do
-    if find_data "$service" "$storage"; then
-      filled+=("$storage")
-    fi
-  done
-  update_record "$deployment/filled/$service" "${filled[@]}"
-}
-
-# Exits if the service is not running, and a volume that had data is empty.
-require_filled_volumes() {
-  local file=$owners/$deployment/filled/$service id=${container_named[$service]-} storage
-  [[ -f $file ]] || return 0
-  if [[ -n $id ]] && is_running "$id"; then
-    return 0
-  fi
-  while IFS= read -r storage; do
-    if [[ -n ${writable_volumes[$storage]-} ]] && ! is_given_up "$storage" &&
-      ! find_data "$service" "$storage"; then
-      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
-        "Restore the data, or use $(init_option "$storage") to start $service with an empty volume"
-    fi
-  done <"$file"
 }
 
 # --- Other writers ---
@@ -1591,7 +1734,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/decision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages docker/containers host/inventory
+import common/messages docker/containers host/inventory service/contents
 import service/adoptable service/changes service/completion service/containers service/data_guards service/description
 import service/gate service/inputs service/isolation service/limits service/names service/network service/options
 import service/outcomes service/phase service/secrets service/settings service/volumes
@@ -1688,6 +1831,7 @@ decide_for_current() {
   find_names_drift
   find_network_drift "$id"
   find_firewall_drift
+  find_accepted_losses
 
   if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
     action=restart
@@ -1737,7 +1881,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/definition.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The parts of the script's `docker run` command on this host.
-import common/cluster_hosts common/lists common/paths host/ownership service/settings
+import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/settings
 
 flags=()                  # all flags but --detach and --name
 plain_flags=()            # the same without the variables that contain secrets
@@ -1747,6 +1891,7 @@ args=()                   # the arguments that follow it
 joined_networks=()        # Docker's names of the service's networks; the command has the first one
 host_entries=()           # NAME:ADDRESS for each name that the container resolves without DNS
 has_names_file=''         # `yes` if it mounts those as /etc/hosts; otherwise they are --add-host flags
+moved_names=()            # the entries that override those of this script; see host/moved_names.sh
 
 # Sets `joined_networks`. Their names depend on the deployment's first name on this host; see host/networks.sh.
 name_networks() {
@@ -1774,6 +1919,7 @@ load_definition() {
   image=${run_command[i]}
   args=("${run_command[@]:i+1}" "$@")
   add_group_entries
+  apply_moved_names
 }
 
 # add_flag FLAG
@@ -1804,6 +1950,19 @@ add_group_entries() {
   for name in "${cluster_hosts[@]}"; do
     if [[ -n ${host_address[$name]} ]] && is_listed "${host_group[$name]}" "${host_name_groups[@]}"; then
       host_entries+=("$name:${host_address[$name]}")
+    fi
+  done
+}
+
+# Sets `moved_names`, and applies them to `host_entries`.
+apply_moved_names() {
+  local entry
+  read_moved_names moved_names "$service" "$generated_directory"
+  ((${#moved_names[@]} > 0)) || return 0
+  drop_entries host_entries "${moved_names[@]}"
+  for entry in "${moved_names[@]}"; do
+    if [[ $entry != *: ]]; then
+      host_entries+=("$entry")
     fi
   done
 }
@@ -2026,7 +2185,8 @@ add_runtime_file service/gate.sh <<'END_OF_RUNTIME_FILE'
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/messages common/paths common/report common/this_host docker/answers docker/containers docker/fetch
+import common/files common/messages common/paths common/report common/this_host
+import docker/answers docker/containers docker/fetch
 import service/containers service/definition service/isolation service/options service/peers service/settings
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
@@ -2037,12 +2197,7 @@ readonly roll_state_directory=$state_root/roll
 roll_digest='' # identifies the desired definition; the same on all hosts
 
 # write_roll_state STATE
-write_roll_state() {
-  local temporary=$roll_state_directory/.$service.herd-new
-  mkdir -p -- "$roll_state_directory" &&
-    printf '%s\n' "$1" >"$temporary" &&
-    mv -T -- "$temporary" "$roll_state_directory/$service"
-}
+write_roll_state() { write_durably "$roll_state_directory/$service" 0644 "$1"; }
 
 # Returns the state in REPLY, which is empty if there is none.
 read_roll_state() {
@@ -2282,9 +2437,9 @@ add_runtime_file service/health.sh <<'END_OF_RUNTIME_FILE'
 # There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
 # HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
 # container only has to keep running, or to complete; see completion.sh.
-import common/messages common/this_host common/waiting docker/answers docker/containers
-import service/completion service/containers service/create service/definition service/options service/peers
-import service/secrets service/settings
+import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
+import service/completion service/containers service/create service/definition service/image service/options
+import service/peers service/secrets service/settings
 
 readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
 readonly brief_trial_seconds=10
@@ -2292,6 +2447,14 @@ readonly brief_trial_seconds=10
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
 check_output='' # why the last request has failed
+
+# The next two functions tell the kind of the check from the definition and the image.
+has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
+
+has_command_check() {
+  [[ -z ${flag_value['no-healthcheck']-} ]] &&
+    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]
+}
 
 # request_check_of ID: returns in REPLY "PROTOCOL PORT TIMEOUT_MS START_PERIOD RETRIES HOST PATH" for an inspected
 # container. Fails if its check is of another kind, or if it has only inherited the label from its image.
@@ -2486,7 +2649,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/image.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The image of the service on this host.
-import common/messages common/paths common/report common/this_host
+import common/files common/messages common/paths common/report common/this_host
 import docker/answers docker/client docker/fetch docker/images service/definition service/settings
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
@@ -2563,9 +2726,7 @@ record_image() {
   if [[ $image =~ :[0-9a-f]{32}$ ]]; then
     tag_image "$image_id" "$image-${image_id:7:12}" || true
   fi
-  make_state_directory state &&
-    printf '%s\n' "${ids[@]}" >"$file.herd-new" &&
-    mv -T -- "$file.herd-new" "$file"
+  make_state_directory state && replace_file "$file" 0644 printf '%s\n' "${ids[@]}"
 }
 
 # Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.
@@ -2608,7 +2769,7 @@ add_runtime_file service/incoming.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
 import common/lists common/messages common/report docker/client docker/images docker/volumes
-import host/data host/storage host/volume_states
+import host/contents host/data host/storage host/volume_states
 import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
 import service/description service/image service/options service/settings service/surge service/volumes
 
@@ -2640,9 +2801,7 @@ receive_volume_here() {
   if is_listed "$storage" "${restored_storage[@]}"; then
     empty_storage "$storage"
   fi
-  if [[ -z $job ]]; then
-    record_filled_volumes # it may have had data here before
-  fi
+  forget_contents "$storage" # it may have had data here before
   report_string storage "$storage"
   print_report volume "$name"
 }
@@ -2666,7 +2825,8 @@ name_anonymous_volume() {
   REPLY=$name
 }
 
-# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt.
+# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt. Before a
+# restore, it moves away what a program has written since the volume was emptied.
 require_vacant() {
   local storage=$1 other
   read_volume_states
@@ -2680,6 +2840,10 @@ require_vacant() {
     return 0
   fi
   [[ ! -f $storage ]] || die "$could_not_run" "$storage is a single file, which cannot move"
+  if is_listed "$storage" "${restored_storage[@]}" && has_files "$storage" && was_emptied "$storage"; then
+    set_files_aside "$storage"
+    report_list notes "keeps the files that were in $storage before its restore in $REPLY"
+  fi
   if [[ $storage == /* ]] || inspect_volumes "$storage"; then
     ! has_files "$storage" ||
       die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \
@@ -2752,8 +2916,8 @@ add_runtime_file service/inputs.sh <<'END_OF_RUNTIME_FILE'
 #
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
-import common/lists common/messages common/paths common/this_host host/volume_files
-import service/changes service/containers service/phase service/secrets service/settings
+import common/files common/lists common/messages common/paths common/this_host host/volume_files service/changes
+import service/containers service/damage service/phase service/secrets service/settings
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
 readonly all_kinds=(config secrets env-secrets)
@@ -2767,7 +2931,8 @@ input_is_delivered=()
 input_access=() # OWNER/MODE of a mounted secret that sets at least one of them
 
 # The contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input. The line of one of the
-# `startup_secrets` ends with " startup", so that its removal is recognized too.
+# `startup_secrets` ends with " startup", so that its removal is recognized too. DIGEST is that of the contents, a
+# comma, and what decides the mode of the copy.
 desired_inputs=''
 
 needs_restart='' # a result of find_input_changes: whether a reload would leave the process with an old secret
@@ -2876,10 +3041,12 @@ die_without_input() {
 
 # Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
 describe_inputs() {
-  local word='' salt='' i digest
-  if [[ -r $state_root/state/$service ]]; then
-    read -r word salt <"$state_root/state/$service" || true
-  fi
+  local word='' salt='' i digest file
+  for file in "$state_root/state/$service"{,.staged}; do
+    if [[ -r $file && -z $salt ]]; then
+      read -r word salt <"$file" || true
+    fi
+  done
   if [[ $word != salt || ! $salt =~ ^[0-9a-f]{32}$ ]]; then
     salt=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   fi
@@ -2887,7 +3054,8 @@ describe_inputs() {
   echo "salt $salt"
   for i in "${!input_sources[@]}"; do
     digest=$(print_salted_input "$i" "$salt" | sha256sum)
-    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *}"
+    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *},"
+    print_input_mode "$i"
     if is_startup_secret "$i"; then
       printf ' startup'
     fi
@@ -2895,19 +3063,15 @@ describe_inputs() {
   done
 }
 
-# print_salted_input INDEX SALT: prints what is hashed for an input. That includes what decides the mode of its copy.
+# print_salted_input INDEX SALT: prints what is hashed for an input.
 print_salted_input() {
-  local kind=${input_kinds[$1]} source=${input_sources[$1]} salt=$2
+  local source=${input_sources[$1]} salt=$2
   if ! is_present "$source"; then
     printf missing
     return 0
-  elif [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
-    printf delivered
-  elif [[ $kind == config && $source != */ && -x $source ]]; then
-    printf executable
   fi
 
-  printf %s "${input_access[$1]}$salt"
+  printf %s "$salt"
   if [[ $source == */ ]]; then
     (cd -- "$source" && find . -type f -print0 | sort -z | xargs -0r sha256sum)
   else
@@ -2915,13 +3079,37 @@ print_salted_input() {
   fi
 }
 
+# print_input_mode INDEX: prints what decides the mode of an input's copy.
+print_input_mode() {
+  local kind=${input_kinds[$1]} source=${input_sources[$1]}
+  if [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
+    printf delivered
+  elif [[ $kind == config && $source != */ && -x $source ]]; then
+    printf executable
+  fi
+  printf %s "${input_access[$1]}"
+}
+
+# Returns in REPLY a source that is a damaged copy. Fails if there is none.
+find_damaged_copy() {
+  local i digest
+  local -a lines
+  [[ -n $desired_inputs ]] || return 1
+  mapfile -t -s 1 lines <<<"$desired_inputs" # without the salt
+  for i in "${!input_sources[@]}"; do
+    read -r _ _ digest _ <<<"${lines[i]}"
+    if is_damaged_copy "${input_sources[i]}" "$digest"; then
+      REPLY=${input_sources[i]}
+      return 0
+    fi
+  done
+  return 1
+}
+
 # Records that the service has loaded the desired inputs.
 record_inputs() {
-  local temporary=$state_root/state/.$service.herd-new
   has_inputs || return 0
-  make_state_directory state &&
-    (umask 077 && printf '%s\n' "$desired_inputs" >"$temporary") &&
-    mv -T -- "$temporary" "$state_root/state/$service"
+  make_state_directory state && write_durably "$state_root/state/$service" 0600 "$desired_inputs"
 }
 
 # --- Comparing ---
@@ -2933,6 +3121,10 @@ find_input_changes() {
   local kind name digest mark key count=${#changes[@]}
   needs_restart=''
   [[ -n $desired_inputs ]] || return 1
+  if find_damaged_copy; then
+    add_change "$REPLY is damaged"
+    return 0
+  fi
   if [[ -r $state_root/state/$service ]]; then
     while read -r kind name digest mark; do
       [[ $kind != salt ]] || continue
@@ -3121,9 +3313,11 @@ stale_access_files() {
   fi
 }
 
-# Unloads those rules, once that container cannot start again.
+# Unloads those rules, once that container cannot start again. They stay if this script is older than a move, because
+# they then open the new address.
 commit_access() {
   local -a files
+  ((${#moved_names[@]} == 0)) || return 0
   stale_access_files files
   if ((${#files[@]} > 0)); then
     with_network_lock drop_rules "${files[@]}"
@@ -3294,7 +3488,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host
+import common/messages common/pins common/project common/this_host docker/flush
 import service/begin service/definition service/exec service/gate service/image service/incoming
 import service/options service/print service/removal service/settings service/status service/stop service/surge
 import service/up
@@ -3334,7 +3528,7 @@ Options:
                   Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume=[HOST:]VOLUME
-                  Start with an empty VOLUME after its data on this host has been lost
+                  Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
@@ -3397,6 +3591,9 @@ run_service_command() {
     stop) keep_stopped ;;
     break_lock) break_rolling_lock ;;
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
+  esac
+  case $mode in
+    end_surge | receive | stop | break_lock) flush_host ;;
   esac
 }
 END_OF_RUNTIME_FILE
@@ -3723,11 +3920,11 @@ add_runtime_file service/names.sh <<'END_OF_RUNTIME_FILE'
 #
 # Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
 # mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
-import common/files common/messages common/paths docker/networks host/names
+import common/files common/lists common/messages common/paths docker/networks host/names
 import service/changes service/definition service/settings
 
-# names_text NAME:ADDRESS...: returns the contents of the file in REPLY, without the part that a container with host
-# networking gets from its host.
+# names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
+# networking gets from its host. A name without an address gets no line.
 names_text() {
   local entry at text='# Written by herdc.'
   if ((${#joined_networks[@]} > 0)); then
@@ -3735,6 +3932,7 @@ names_text() {
   fi
   for entry in "$@"; do
     at=${entry#*:}
+    [[ -n $at ]] || continue
     if [[ $at == host-gateway ]]; then
       at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
     fi
@@ -3744,21 +3942,27 @@ names_text() {
 }
 
 # write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
-# stay, for a container that may be rolled back.
+# stay, for a container that may be rolled back. The old address of a linked service never stays: it would hide the
+# container of a service that has moved to this host.
 write_names() {
   if [[ -n $has_names_file ]]; then
-    write_names_file "$1" "${host_entries[@]}"
+    write_names_file "$1" "${host_entries[@]}" "${linked_services[@]/%/:}"
   fi
 }
 
-# write_names_file keep|replace NAME:ADDRESS...
+# write_names_file keep|replace NAME:[ADDRESS]...
 write_names_file() {
-  local file=$names_root/$service text
-  names_text "${@:2}"
+  local others=$1 file=$names_root/$service text line
+  shift
+  names_text "$@"
   text=$REPLY
-  if [[ $1 == keep && -f $file ]]; then
+  if [[ $others == keep && -f $file ]]; then
     own_names "$file"
-    text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") - <<<"$REPLY")
+    while IFS= read -r line; do
+      if [[ $'\n'$text$'\n' != *$'\n'"$line"$'\n'* ]] && ! is_listed "${line#* }" "${@%%:*}"; then
+        text+=$'\n'$line
+      fi
+    done <<<"$REPLY"
   fi
   if ((${#joined_networks[@]} == 0)); then
     text=$(with_host_names "$text")
@@ -4019,6 +4223,7 @@ add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --test               Start the service as SERVICE.surge, where no client can reach it.
 #   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
@@ -4036,6 +4241,7 @@ declare -gA options=(
   [receive]='' # the path in the container
   [last_success]=''
   [moving]=''
+  [claim]=''
   [skip_test]=''
   [start]=''
   [kill]=''
@@ -4115,6 +4321,7 @@ parse_option() {
       ;;
     --skip-test) options[skip_test]=yes ;;
     --moving) options[moving]=yes ;;
+    --claim) options[claim]=yes ;;
     --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
@@ -4193,7 +4400,8 @@ add_runtime_file service/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
 import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
-import service/containers service/mounts service/secrets service/settings service/unreferenced service/volumes
+import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
+import service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -4203,6 +4411,7 @@ check_message='' # why the last command of execute_check has failed
 check_service_outcomes() {
   local id=${id_of[$service]-}
   check_volume_space
+  check_volume_contents
   report_unreferenced_connections
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"
@@ -4226,7 +4435,11 @@ check_volume_space() {
 # run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
 run_check() {
   execute_check "${@:2}" || true
-  report_check "$service" "$1" '' "$check_message"
+  if [[ $check_message == 'warning: '?* ]]; then
+    report_forecast "$service" "$1" '' "${check_message#warning: }"
+  else
+    report_check "$service" "$1" '' "$check_message"
+  fi
 }
 
 # Works like execute_check for the `drift_check`, and succeeds if there is none.
@@ -4310,7 +4523,7 @@ add_runtime_file service/phase.sh <<'END_OF_RUNTIME_FILE'
 #   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
 #
 # The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
-import common/paths service/settings
+import common/files common/paths service/settings
 
 phase=unchanged
 
@@ -4338,10 +4551,8 @@ is_adoption_unfinished() { [[ -r $state_root/state/$service.adoption ]]; }
 
 # begin_adoption RESTART_POLICY
 begin_adoption() {
-  local file=$state_root/state/$service.adoption
   make_state_directory state
-  printf '%s\n' "$1" >"$file.herd-new"
-  mv -T -- "$file.herd-new" "$file"
+  write_durably "$state_root/state/$service.adoption" 0644 "$1"
   begin_phase adopting
 }
 
@@ -4468,7 +4679,7 @@ add_runtime_file service/recovery.sh <<'END_OF_RUNTIME_FILE'
 #             new     old         Remove the new one, and restore the old one.
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
-import common/messages docker/containers host/removal
+import common/messages docker/containers docker/flush host/removal
 import service/completion service/containers service/decision service/gate service/inputs service/limits
 import service/options service/phase service/rollback service/settings
 
@@ -4497,6 +4708,7 @@ recover() {
   if is_adoption_unfinished; then
     recover_adoption
   fi
+  flush_host
 
   find_service_containers
   if [[ -n $had_previous_copies ]]; then
@@ -4619,7 +4831,7 @@ add_runtime_file service/removal.sh <<'END_OF_RUNTIME_FILE'
 import common/messages common/paths common/project common/this_host docker/containers
 import host/inventory host/names host/networks host/ownership host/records host/removal
 import service/containers service/definition service/gate service/inputs service/lock service/network service/options
-import service/settings
+import service/settings common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
 is_former_host() {
@@ -4693,6 +4905,7 @@ remove_service_container() {
     drop_rules_of "$name" || die "$failed" "removed $name, but not its firewall rules"
   fi
   remove_unused_networks || die "$failed" "removed $name, but not its network"
+  flush_host
   print_line "$host $name: removed; data is kept${sources:+ in $sources}"
 }
 
@@ -4708,8 +4921,9 @@ release_claim() {
     rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
-  rm -f -- "$state_root/state/$name"{,.updated} {"$names_root","$mounted_names_root"}/"$name"
+  rm -f -- "$state_root/state/$name"{,.moved,.staged,.updated} {"$names_root","$mounted_names_root"}/"$name"
   rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
+  flush_host_files
 }
 END_OF_RUNTIME_FILE
 
@@ -4756,7 +4970,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/rollback.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
-import common/messages common/this_host docker/client docker/containers host/adoptions host/removal
+import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
 import service/containers service/copies service/create service/gate service/health service/inputs service/limits
 import service/options service/phase service/reload service/settings
 
@@ -4791,6 +5005,7 @@ abort() {
   else
     leave_gate failed
   fi
+  (flush_host) # its failure must not change the status
   exit "$status"
 }
 
@@ -4804,10 +5019,11 @@ abort_on_exit() {
 
 # undo_phase REASON
 undo_phase() {
+  local has_wrong_files=''
   [[ $phase != unchanged && $phase != approved ]] || return 0
-  restore_inputs
+  restore_inputs || has_wrong_files=yes
   if ! has_two_containers; then
-    restore_settings "${id_of[$service]-}"
+    restore_settings "${id_of[$service]-}" || log_error "failed to restore these settings of $service"
   fi
   case $phase in
     starting | restarting)
@@ -4816,7 +5032,9 @@ undo_phase() {
       fi
       ;;
     reloading)
-      if reload_service; then
+      if [[ -n $has_wrong_files ]]; then
+        log_error "$service was not reloaded with the previous files; $run_again"
+      elif reload_service; then
         log "reloaded with the previous files"
       else
         log_error "could not verify that the service reloaded the previous files"
@@ -4885,7 +5103,7 @@ try_restore_previous() {
   require_managed "$service"
   applied_setting "$REPLY" restart
   local policy=${REPLY:-always}
-  restore_inputs
+  restore_inputs || log_error "the previous container does not have all its previous files; $run_again"
   change_container update --restart="$policy" "$service" || true
   if is_finished; then
     log "the previous container is back; it had completed"
@@ -5185,8 +5403,11 @@ hosts=()         # the hosts that run it
 former_hosts=()  # the hosts that were removed from it
 ready_port=''    # the port that accepts connections once the service is up; may be empty
 settle_seconds=3 # the uptime after which a container without a health check counts as healthy
+completes=''     # `yes` if it runs once, so that it may exit with status 0
 networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
 init_env=()      # the variables that the image reads only when it initializes its data
+
+guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
 
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
@@ -5244,6 +5465,7 @@ leader_check=() # the command that succeeds in the container of the leader; may 
 run_command=()      # `docker run`, flags of the form --NAME=VALUE, the image, and its arguments
 health_command=''   # a health check without a shell, as a JSON array; see docker/exec_check.sh
 host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts; see names.sh
+linked_services=()  # the services whose names the container resolves, with or without such an entry
 host_name_groups=() # the groups in hosts.conf whose hosts are added to those
 secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
 secret_env_files=() # their sources, as in `secret_files`
@@ -5277,7 +5499,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/status.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
 import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
 import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
 import service/reports service/secrets service/settings service/stop service/volumes
@@ -5377,6 +5599,7 @@ describe_service() {
     report_blockers
   fi
   report_missing_images
+  report_emptied_volumes
   print_service_report "$action"
   if [[ -n ${options[checks]} ]]; then
     check_service_outcomes
@@ -5624,6 +5847,34 @@ end_surge() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/unowned_volumes.sh ======================================================================================
+add_runtime_file service/unowned_volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
+# cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
+import common/files common/messages host/data host/markers host/storage service/image
+
+readonly unowned_list=$volume_index/.unowned
+
+# note_unowned_volume STORAGE
+note_unowned_volume() {
+  { mkdir -p -- "$volume_index" && printf '%s\n' "$1" >>"$unowned_list"; } || die "$failed" "cannot write $unowned_list"
+}
+
+# own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.
+own_noted_volume() {
+  local storage=$1 uid others
+  grep -qsxF -- "$storage" "$unowned_list" || return 0
+  if ! has_files "$storage"; then
+    uid=$(container_uid) || exit "$could_not_run"
+    directory_of "$storage"
+    chown -- "$uid:0" "$REPLY" || die "$failed" "cannot change the owner of $storage"
+  fi
+  others=$(grep -vxF -- "$storage" "$unowned_list") || true
+  write_durably "$unowned_list" 0644 "$others" || die "$failed" "cannot write $unowned_list"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/unreferenced.sh =========================================================================================
 add_runtime_file service/unreferenced.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -5712,8 +5963,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/up.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/report common/waiting docker/containers
-import host/adoptions host/removal host/timers
+import common/messages common/paths common/report common/waiting docker/containers docker/flush host/adoptions
+import host/removal host/timers service/contents
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
 import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
@@ -5776,7 +6027,8 @@ apply_action() {
 create_service_container() {
   local -a words=("${plain_flags[@]}")
   anonymous_mount_flags anonymous_volumes words
-  create_container "$1" "${words[@]}" "${@:2}"
+  create_container "$1" "${words[@]}" "${@:2}" || return
+  flush_host # while the previous container still runs, because this can take long
 }
 
 add() {
@@ -5950,6 +6202,7 @@ leave_on_trial() {
     commit_phase
   fi
   trap - EXIT
+  flush_host
   log "$reason"
   report_flag unfinished
   report_waiting "$reason"
@@ -5964,6 +6217,7 @@ wait_for_other_hosts() {
   else
     commit_phase
   fi
+  flush_host
 }
 
 # Gives up the ability to roll back.
@@ -5983,7 +6237,7 @@ commit_phase() {
 
 # commit_action ID: removes what only a rollback would have needed, and records the new state.
 commit_action() {
-  local id=$1
+  local id=$1 committed=$action:$phase
   if exists "$service.prev"; then
     trap '' INT TERM HUP
     remove_previous # before its files, because recovery.sh would restore it as long as it exists
@@ -6004,9 +6258,21 @@ commit_action() {
   record_applied_settings "$id" || log_error "cannot write to $state_root/state"
   record_volumes rename
   record_anonymous_volumes "$id"
-  record_filled_volumes
+  record_volume_contents
+  if [[ $committed != keep:unchanged ]]; then
+    flush_action "$id"
+  fi
   report_process "$id"
   print_service_report "$action"
+}
+
+# flush_action ID: a service that has completed does not run again, so its results must be on the disk too.
+flush_action() {
+  local id=$1
+  if ! is_running "$id"; then
+    flush_mounts "$id"
+  fi
+  flush_host
 }
 
 remove_previous() {
@@ -6026,7 +6292,7 @@ add_runtime_file service/volumes.sh <<'END_OF_RUNTIME_FILE'
 import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
 import host/data host/markers host/ownership host/records host/volume_files
 import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
-import service/options service/settings
+import service/options service/settings service/unowned_volumes
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #
@@ -6035,6 +6301,8 @@ import service/options service/settings
 #   owner, mode   for a new one; the mode is 0755 if the compiler does not know the container's user
 #   is_writable   `yes` unless it is mounted read-only
 #   is_exclusive  `yes` unless containers from outside the deployment may write to it
+#   is_transient  `yes` if it may become empty in normal operation
+#   is_replicated `yes` if the other instances of the service can fill it again
 #   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
 #   giver         the other service that its marker names, if --allow-data-change hands it over
 #   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
@@ -6058,6 +6326,7 @@ declare_volume() {
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
     [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
+    [is_transient]='' [is_replicated]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -6065,6 +6334,7 @@ declare_volume() {
       volume=*) fields[name]=${note#*=} ;;
       read-only) fields[is_writable]='' ;;
       other-writers) fields[is_exclusive]='' ;;
+      transient | replicated) fields[is_$note]=yes ;;
       shared=*) fields[writers]=${note#*=} ;;
       previous=*) fields[previous]=${note#*=} ;;
       mounted=*) fields[mount_point]=${note#*=} ;;
@@ -6358,6 +6628,9 @@ create_volumes() {
       named) remember_volume "${volume_storage[i]}" ;;
       directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" "${volume[$i.giver]}" ;;
     esac
+    if belongs_to_image_user "$i"; then
+      own_noted_volume "${volume_storage[i]}"
+    fi
   done
   data_paths paths
   for path in "${paths[@]}"; do
@@ -6388,6 +6661,8 @@ create_volume() {
   local i=$1 storage=${volume_storage[$1]} owner=${volume[$1.owner]}
   if belongs_to_image_user "$i"; then
     owner=$(container_uid):0 || exit "$could_not_run"
+  elif [[ ${volume[$i.mode]} == 0755 && ${#guarded_volumes[@]} != 0 && -z ${volume[$i.options]} ]]; then
+    note_unowned_volume "$storage"
   fi
   if [[ ${volume[$i.type]} == named ]]; then
     create_docker_volume "$storage" "$owner" "${volume[$i.driver]}" "${volume[$i.options]}"
@@ -6406,6 +6681,7 @@ create_directory() {
   mkdir -m "$3" -- "$temporary"
   chown -- "$2" "$temporary"
   mv -T -- "$temporary" "$path"
+  sync -- "${path%/*}/" # the barriers of a script leave out the data disks
 }
 
 # create_docker_volume NAME UID:GID DRIVER OPTIONS: if the image has a directory at the mount point, Docker later copies

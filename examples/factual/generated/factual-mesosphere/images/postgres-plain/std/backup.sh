@@ -3,10 +3,13 @@
 #
 #   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete
 #                                       expired backups
+#   postgres-backup fallback            Do the same unless the first member responds, whose host has the usual job
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
 #   postgres-backup restore             Restore the point in PG_RESTORE, or else the latest one, to /data, which must be
 #                                       empty. With --print-time, only print the time of that point.
+#   postgres-backup guard               Fail if /data is empty, but there are backups. With --init, create an empty
+#                                       database instead. With --claim, make this copy the current one.
 #
 # BACKUP_MEMBERS has the ADDRESS:PORT of each member's pgBackRest server, which accepts a certificate from CA_KEY_FILE.
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
@@ -14,13 +17,28 @@ set -euo pipefail
 # shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/postgres/lib.sh
 
+readonly fallback_seconds=30 # for which a member must be unreachable; its own job, if any, has started by then
+readonly status_locked=50    # of pgBackRest, if another backup is running
+
+# Prints those of the members that accept a connection. pgBackRest would wait minutes for each of the others.
+reachable_members() { # ADDRESS:PORT...
+  local member
+  for member; do
+    if timeout 5 bash -c ": >/dev/tcp/${member%:*}/${member#*:}" 2>/dev/null; then
+      echo "$member"
+    fi
+  done
+}
+
 back_up() {
-  local member index=0 type
+  local member members index=0 type
   local -a stanza=("pg1-path=$data" pg1-socket-path=/data)
   if [[ -n ${BACKUP_MEMBERS-} ]]; then
     herd-certificate "$CA_KEY_FILE" "$tls" "$certificate_user"
     stanza=()
-    for member in $BACKUP_MEMBERS; do
+    # shellcheck disable=SC2086 # several members
+    members=$(reachable_members $BACKUP_MEMBERS)
+    for member in ${members:-$BACKUP_MEMBERS}; do
       index=$((index + 1))
       stanza+=(
         "pg$index"-{"path=$data","host=${member%:*}"}
@@ -30,6 +48,10 @@ back_up() {
     done
   fi
   configure_pgbackrest "${stanza[@]}"
+  # A backup waits for its WAL, so the `archive_command` also keeps an outdated member from completing one.
+  if [[ -z ${BACKUP_MEMBERS-} ]]; then
+    is_current_generation
+  fi
   # `stanza-upgrade` would also accept an unrelated database, so it runs only for another major version.
   if pgbackrest info --output=json |
     jq --exit-status --arg version "$version" '.[0].db[-1] | . and .version != $version' >/dev/null; then
@@ -42,6 +64,17 @@ back_up() {
     jq --raw-output 'if any(.type == "full" and .timestamp.start > now - 6.5 * 86400) then "diff" else "full" end')
   PGBACKREST_TYPE=$type pgbackrest backup --log-level-console=info "$@" | grep -v ' command begin '
   pgbackrest info
+}
+
+fall_back() {
+  local deadline=$((SECONDS + fallback_seconds)) first=${BACKUP_MEMBERS%% *} status=0
+  while ((SECONDS < deadline)); do
+    [[ -z $(reachable_members "$first") ]] || { echo "the job on ${first%:*} makes the backup" && return; }
+    sleep 2
+  done
+  "$0" backup || status=$?
+  ((status == status_locked)) || return "$status"
+  echo "the job on ${first%:*} is making the backup"
 }
 
 test_restore() {
@@ -61,14 +94,17 @@ test_restore() {
   rm -rf "$new_data"
 }
 
-# The latest point is that of the last file in the archive.
+# Prints a time before which the restore has every acknowledged transaction. A restore that may stop at a gap, or that
+# follows another timeline, is certain to have only those from before the start of its backup.
 print_restore_time() {
-  local backups archive time
+  local backups archived=0 time
   backups=$(list_backups)
   [[ $backups != '[]' ]] || die "$BACKUP_NAME has no backup"
   if [[ $PG_RESTORE == latest || $PG_RESTORE == partial ]]; then
-    archive=$(find_archive)
-    time=$(pgbackrest repo-ls "$archive" --recurse --output=json | jq '[.[].time] | max')
+    if [[ $PG_RESTORE == latest && -z ${PG_RESTORE_TIMELINE-} ]]; then
+      archived=$(pgbackrest repo-get --raw --ignore-missing "$archived_time_file") || archived=0
+    fi
+    time=$(jq --arg archived "$archived" '[.[-1].timestamp.start, ($archived | tonumber?)] | max' <<<"$backups")
   else
     time=$(date --date="$PG_RESTORE" +%s)
   fi
@@ -86,10 +122,31 @@ restore() { # [--print-time]
   fi
 }
 
+# The update of a server that has its data does not depend on the destination. With PG_RESTORE, the server fills an
+# empty volume itself.
+guard() { # [--claim|--init]
+  local backups
+  configure_pgbackrest
+  if [[ -e $data && ${1-} == --claim ]]; then
+    raise_generation "$data"
+  elif [[ -e $data || -n ${PG_RESTORE-} ]]; then
+    return 0
+  elif [[ ${1-} != --init ]]; then
+    require_no_backup
+  else
+    backups=$(list_backups)
+    [[ $backups != '[]' ]] || return 0
+    read_password
+    create_data --beside-backups
+  fi
+}
+
 [[ -n ${BACKUP_TYPE-} ]] || { echo "backups are turned off" && exit; }
 case ${1-} in
   backup) back_up "${@:2}" ;;
+  fallback) fall_back ;;
   test) test_restore ;;
   restore) restore "${@:2}" ;;
-  *) die "expected backup, test or restore" ;;
+  guard) guard "${@:2}" ;;
+  *) die "expected backup, fallback, test, restore or guard" ;;
 esac

@@ -15,6 +15,8 @@ die() {
 
 # shellcheck source=/dev/null # pgbackrest.sh
 source /usr/local/lib/postgres/pgbackrest.sh
+# shellcheck source=/dev/null # generations.sh
+source /usr/local/lib/postgres/generations.sh
 # shellcheck source=/dev/null # settings.sh
 source /usr/local/lib/postgres/settings.sh
 
@@ -123,8 +125,10 @@ initialize_database() {
   printf 'postgres: initialized a database in %s\n' "$data"
 }
 
-# Creates the database in a temporary directory and renames it, so that a partial database is never used.
-create_data() {
+# Creates the database in a temporary directory and renames it, so that a partial database is never used. With
+# --beside-backups, a new database may replace one that has backups.
+# shellcheck disable=SC2120 # backup.sh passes the option
+create_data() { # [--beside-backups]
   local name
   rm -rf "$new_data"
   if [[ -n ${PG_RESTORE-} ]]; then
@@ -132,9 +136,16 @@ create_data() {
   else
     name=$(find /data -maxdepth 4 -name PG_VERSION -print -quit 2>/dev/null) || true
     [[ -z $name ]] || die "$(printf %q "${name%/*}") already holds a database; stop its server, and move it to $data"
-    require_no_backup
-    initialize_database
+    if [[ ${1-} == --beside-backups ]]; then
+      initialize_database
+      # This adds the new database to the history of the stanza. The earlier backups stay until they expire.
+      pgbackrest stanza-upgrade --no-online --pg1-path="$new_data"
+    else
+      require_no_backup
+      initialize_database
+    fi
   fi
+  raise_generation "$new_data"
   mv "$new_data" "$data"
 }
 

@@ -8,6 +8,8 @@
 # Source of the options: https://pgbackrest.org/configuration.html
 
 readonly tls=/run/postgresql/tls certificate_user=herd_replicator
+# shellcheck disable=SC2034 # archive.sh writes this file of the repository, and backup.sh reads it
+readonly archived_time_file=archived-until
 
 # Under `herdc up`, a copy of the database must not touch the backups of production.
 if [[ -n ${HERD_LOCAL-} ]]; then
@@ -69,14 +71,17 @@ list_backups() {
     jq --exit-status '.[0] | if .status.code == 99 then error(.repo[0].status.message) else .backup end'
 }
 
-# A new database would hide the loss of the old one, and could not archive its WAL beside it.
+# A new database would hide the loss of the old one. Only the guard of a single server has BACKUP_VOLUME.
 require_no_backup() {
   local backups
   [[ -n ${BACKUP_TYPE-} ]] || return 0
   backups=$(list_backups) || die "cannot tell whether there is a backup to restore"
-  [[ $backups == '[]' ]] ||
-    die "the volume is empty, but $BACKUP_NAME has backups;" \
-      "deploy with \`--restore\` or \`restore = \"latest\"\`, or move them away to start an empty database"
+  [[ $backups != '[]' ]] || return 0
+  [[ -z ${BACKUP_VOLUME-} ]] ||
+    die "volume $BACKUP_VOLUME is empty, but $BACKUP_NAME has backups. Restore the latest one with" \
+      "\`herdc deploy --restore $BACKUP_VOLUME\`, or start empty with \`herdc deploy --init-volume $BACKUP_VOLUME\`"
+  die "the volume is empty, but $BACKUP_NAME has backups;" \
+    "deploy with \`--restore\` or \`restore = \"latest\"\`, or move them away to start an empty database"
 }
 
 # Starts a private server on `new_data`, and waits until it has replayed the WAL. Sets `server`.

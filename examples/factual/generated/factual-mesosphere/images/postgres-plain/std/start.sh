@@ -101,7 +101,7 @@ SHARED_BUFFERS=${SHARED_BUFFERS:-128MB} MAX_CONNECTIONS=${MAX_CONNECTIONS:-100}
   die "MAX_CONNECTIONS is $(printf %q "$MAX_CONNECTIONS"); it must be a number"
 access=$(write_access host)
 printf '%s\n' "$access" >/run/postgresql/pg_hba.conf
-(umask 077 && print_settings on 'pgbackrest archive-push %p' >"$settings_file" && write_config >"$config")
+(umask 077 && print_settings on 'postgres-pgbackrest %p' >"$settings_file" && write_config >"$config")
 configure_pgbackrest
 claim_data
 reset_overridden_settings

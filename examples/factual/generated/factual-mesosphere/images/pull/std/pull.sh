@@ -36,6 +36,7 @@
 #   good                   Link to the last version that the daemon loaded
 #   authenticated          The last commit whose signature was verified; the next one must descend from it
 #   cache/                 The files of the last download
+#   served                 The revision of each response of the last download
 #   handled                The digest of the delivered files and the result, for `verify`
 set -euo pipefail
 export LC_ALL=C
@@ -47,6 +48,7 @@ readonly folder=${2:-${PULL_FOLDER-}} hook=${3:-${PULL_HOOK-}}
 read -r -a urls <<<"${PULL_URLS-}"
 # A rejected version is validated again after this time, because the cause may be temporary, such as a full disk.
 readonly retry_seconds=300
+readonly max_pack_bytes=268435456
 
 log() { printf 'herd-pull: %s\n' "$*" >&2; }
 
@@ -155,6 +157,13 @@ http() {
     --speed-limit 1 --speed-time 10 "$@"
 }
 
+# fetch OPTION…: runs `http`, which must write to files, and lists the revision of each response in `served`.
+fetch() { http --write-out '%header{herd-revision}\n' "$@" >>"$store/served"; }
+
+# has_served_other_than REVISION: tests whether a response of the last download belongs to another revision. That
+# happens when the mirror moves on, and in either direction while nginx reloads.
+has_served_other_than() { grep -qvxF -e "$1" -e '' "$store/served"; }
+
 # revision_at URL: prints "POSITION COMMIT", where POSITION is the number of commits in the history. A server other than
 # std.nginx.git sends no such header; its position is 0, and the manifest's checksum identifies its content.
 revision_at() {
@@ -193,7 +202,8 @@ authenticate() (
   rm -rf "$GIT_DIR" && git init --quiet --bare --template= --initial-branch=main || exit 1
   sed '/^$/d; s/^/* namespaces="git" /' <<<"$PULL_SIGNERS" >"$GIT_DIR/signers"
   { [[ $commit =~ ^[0-9a-f]{40}$ ]] &&
-    http "$1/herd.history.pack" | git index-pack --stdin --max-input-size=268435456; } &>/dev/null ||
+    fetch --max-filesize "$max_pack_bytes" --output "$GIT_DIR/history" "$1/herd.history.pack" &&
+    git index-pack --stdin --max-input-size="$max_pack_bytes" <"$GIT_DIR/history"; } &>/dev/null ||
     reject "the mirror has no signed commit for it"
   git -c gpg.ssh.allowedSignersFile="$GIT_DIR/signers" -c gpg.minTrustLevel=fully -c gpg.openpgp.program=false \
     -c gpg.x509.program=false verify-commit "$commit" &>/dev/null || reject "it is not signed by one of the signers"
@@ -208,14 +218,14 @@ authenticate() (
 )
 
 # download URL REVISION: makes the cache equal to the folder of that revision, and transfers only the files that differ.
-# Prints the reason and fails if the result does not match the manifest, as when the mirror moves on in between.
+# Prints the reason and fails if the result does not match the manifest. Also fails if the mirror moves on in between.
 download() (
   cd "$store/cache" || exit 1
-  served=$(http --output "$store/manifest" --write-out '%header{herd-revision}' "$1/herd.manifest.json") || exit 1
-  if [[ -z $served ]]; then
-    served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
+  : >"$store/served" && fetch --output "$store/manifest" "$1/herd.manifest.json" || exit 1
+  if [[ -z $(<"$store/served") ]]; then
+    echo "0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)" >"$store/served" || exit 1
   fi
-  [[ $served == "$2" ]] || { echo "the mirror changed during the download" && exit 1; }
+  ! has_served_other_than "$2" || exit 1
   [[ -z ${PULL_SIGNERS-} ]] || authenticate "$1" "$2" || exit 1
   manifest_checksums | sort >"$store/wanted" && [[ -s $store/wanted ]] && checksums . | sort >"$store/cached" || exit 1
   comm -13 "$store/wanted" "$store/cached" | cut -c 67- | xargs -rd '\n' rm -f --
@@ -224,7 +234,7 @@ download() (
   [[ -s $store/missing ]] || exit 0
   # One curl process keeps its connection open for all files.
   awk -v base="$1/$folder" '{ printf "url = \"%s/%s\"\noutput = \"%s\"\n", base, $2, $2 }' "$store/missing" |
-    http --fail-early --create-dirs --config - || true
+    fetch --fail-early --create-dirs --config - || true
   local hint="run \`herdc build\` and commit all of its output"
   sha256sum --check --quiet "$store/missing" 2>/dev/null |
     sed -n "1s|^\(.*\): FAILED.*|$folder/\1 is missing or does not match herd.manifest.json; $hint|p"
@@ -269,7 +279,7 @@ rejected=''
 retry_at=0
 
 pull() {
-  local active newest url name problem=''
+  local active newest url name output problem='' has_downloaded=''
   query_mirrors
   ((${#offers[@]} > 0)) || return 0
   active=$(good_revision)
@@ -282,11 +292,14 @@ pull() {
   fi
   for url in "${urls[@]}"; do
     [[ ${offers[$url]-} == "$newest" ]] || continue
-    if problem=$(download "$url" "$newest" 2>&1); then problem='' && break; fi
-    problem=${problem:-the download failed}
+    if output=$(download "$url" "$newest" 2>&1); then has_downloaded=yes && break; fi
+    # A mixture of two revisions says nothing about either of them.
+    has_served_other_than "$newest" || problem=${output:-the download failed}
   done
-  if [[ -n $problem ]]; then
+  if [[ -z $has_downloaded && -n $problem ]]; then
     report version "rejected $name: $problem"
+  elif [[ -z $has_downloaded ]]; then
+    report postponed "postponing $name: the mirror changed during the download"
   elif activate "$store/cache" "$newest"; then
     report version "serving $name"
   else

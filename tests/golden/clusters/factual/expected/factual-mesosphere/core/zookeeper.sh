@@ -64,8 +64,8 @@ networks=(default)
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/data/zookeeper/data 2181:2181 0750 volume=zookeeper-data
-  directory /disk/ssd/log/zookeeper 2181:2181 0750 volume=zookeeper-data-log
+  directory /disk/ssd/data/zookeeper/data 2181:2181 0750 replicated volume=zookeeper-data
+  directory /disk/ssd/log/zookeeper 2181:2181 0750 replicated volume=zookeeper-data-log
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

@@ -68,8 +68,8 @@ gate=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/zookeeper/data 2181:2181 0750 volume=zookeeper-data
-  directory /srv/zookeeper/log 2181:2181 0750 volume=zookeeper-log
+  directory /srv/zookeeper/data 2181:2181 0750 replicated volume=zookeeper-data
+  directory /srv/zookeeper/log 2181:2181 0750 replicated volume=zookeeper-log
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

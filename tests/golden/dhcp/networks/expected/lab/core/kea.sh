@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:058eddc642d94512ac2a582f75833e9e
+    registry.example.com:5000/kea:3b29b9e442190133f20c9db0a05d5ec7
   )
   host_network_ports=(
     67/udp

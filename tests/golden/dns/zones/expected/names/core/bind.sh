@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    names.invalid/bind:4dec73bcb21645dc29c9c55de4bf01bf
+    names.invalid/bind:5dd67058878bd3076b17da0fb2be8cf8
   )
   host_network_ports=(
     53/tcp

@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:92cc6d8ad7c260c84eedc5c8d8945f96
+    registry.example.org/bind:0356fd01b8370e61b8a4d3819f3e2735
   )
   host_network_ports=(
     53/tcp

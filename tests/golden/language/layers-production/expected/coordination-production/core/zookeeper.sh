@@ -70,8 +70,8 @@ networks=(default)
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/zookeeper/data 2181:2181 0750 volume=zookeeper-data
-  directory /disk/nvme/zookeeper/log 2181:2181 0750 volume=zookeeper-txn-log
+  directory /disk/ssd/zookeeper/data 2181:2181 0750 replicated volume=zookeeper-data
+  directory /disk/nvme/zookeeper/log 2181:2181 0750 replicated volume=zookeeper-txn-log
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

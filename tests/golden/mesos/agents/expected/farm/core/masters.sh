@@ -81,7 +81,7 @@ leader_check=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/work 5050:5050 0750 volume=work
+  directory /disk/work 5050:5050 0750 replicated volume=work
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

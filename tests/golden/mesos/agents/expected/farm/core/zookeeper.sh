@@ -72,8 +72,8 @@ gate=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/data 2181:2181 0750 volume=data
-  directory /disk/log 2181:2181 0750 volume=log
+  directory /disk/data 2181:2181 0750 replicated volume=data
+  directory /disk/log 2181:2181 0750 replicated volume=log
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

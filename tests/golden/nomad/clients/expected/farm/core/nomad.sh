@@ -96,7 +96,7 @@ gate=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/nomad 4646:4646 0750 volume=nomad-data
+  directory /srv/nomad 4646:4646 0750 replicated volume=nomad-data
 }
 
 service_main "$@"

@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot.invalid/kea:e116ecb894a41fa87dabd07e5d9d6642
+    boot.invalid/kea:0a2a1ca883a863ff4c87619cfc3385f6
   )
   host_network_ports=(
     67/udp

@@ -34,7 +34,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8070
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/netboot,target=/etc/hosts'
-    boot.invalid/tftp:fee0e7fd7a07d4d799cf37eaed50b5de
+    boot.invalid/tftp:e9faa13dc5cb726c9856c51d997870c8
   )
   host_network_ports=(
     8070/tcp

@@ -33,7 +33,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    rack.invalid/tftp:1f9e49ffb4d14abf389c2cee78fa125e
+    rack.invalid/tftp:30fa8d83729cd32ca1e695dd4bc395c2
   )
   host_network_ports=(
     8069/tcp

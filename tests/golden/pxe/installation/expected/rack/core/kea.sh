@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    rack.invalid/kea:7ca2b43eb3a3cb347bb3678c57d46134
+    rack.invalid/kea:11bed396951c45bf84ce9c0de9c486fa
   )
   host_network_ports=(
     67/udp

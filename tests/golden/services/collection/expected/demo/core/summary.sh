@@ -35,6 +35,10 @@ definition() {
     ops1:10.0.0.1
     ops2:10.0.0.2
   )
+  linked_services=(
+    shard-alpha
+    shard-beta
+  )
 }
 
 # Per-host values.

@@ -35,6 +35,9 @@ definition() {
     ops1:10.0.0.1
     ops2:10.0.0.2
   )
+  linked_services=(
+    db
+  )
 }
 
 # Per-host values.

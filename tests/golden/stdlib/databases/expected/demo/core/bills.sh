@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:936e3199f1f878acf17c14bf178ddce4
+    registry.example.com:5000/postgres:fc689b74480485e87b4043b8d9e1826c
   )
   host_names=(
     ops1:10.0.0.1

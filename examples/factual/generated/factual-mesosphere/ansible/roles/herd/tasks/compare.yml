@@ -112,6 +112,20 @@
       register: herd_other_probes
       changed_when: false
 
+    - name: Fetch the digests of their secrets
+      ansible.builtin.command:
+        argv: >-
+          {%- set words = herd_call + ['digest_secrets', herd_token] -%}
+          {%- for service in herd_services if item in service.hosts -%}
+            {%- set _ = words.extend(service.secrets | intersect(herd_delivered_names) | map('regex_replace', '^', 'service:' ~ service.name ~ ':')) -%}
+          {%- endfor -%}
+          {{ words }}
+      loop: "{{ herd_targets[1:] }}"
+      delegate_to: "{{ item }}"
+      register: herd_other_secrets
+      changed_when: false
+      no_log: true # a digest allows guesses
+
     - name: Fetch the deployment record
       ansible.builtin.command:
         argv: "{{ herd_call + ['record'] + herd_claims }}"
@@ -144,6 +158,25 @@
       {%- endfor -%}
       {{ hosts }}
 
+# Each line of an answer is "service:SERVICE:SECRET DIGEST".
+- name: Compare their secrets with the new values
+  ansible.builtin.set_fact:
+    herd_outdated_secrets: >-
+      {%- set outdated = [] -%}
+      {%- for answer in herd_other_secrets.results -%}
+        {%- for line in answer.stdout_lines | select('match', 'service:[^: ]+:[^: ]+ ') -%}
+          {%- set kind, service, name = line.split()[0].split(':') -%}
+          {%- if name in herd_delivered_names -%}
+            {%- set value = (herd_stored.herd_secrets if name in herd_stored_names else herd_secrets)[name] | string -%}
+            {%- if line.split()[-1] != (herd_token ~ value) | hash('sha256') -%}
+              {%- set _ = outdated.append({'secret': name, 'service': service, 'host': answer.item}) -%}
+            {%- endif -%}
+          {%- endif -%}
+        {%- endfor -%}
+      {%- endfor -%}
+      {{ outdated }}
+  no_log: true
+
 - name: Compare the tunnel with the source
   ansible.builtin.set_fact:
     herd_tunnel: "{{ herd_report }}"
@@ -168,6 +201,9 @@
       {% if report.get('error') and (report.kind in ['setup', 'service', 'agent', 'app', 'job'] or not herd_is_machine) %}
       {{ report.get('resource', report.kind) }}: {{ report.error }}
       {% endif %}
+      {% endfor %}
+      {% for copy in herd_outdated_secrets %}
+      The secret {{ copy.secret }} has changed, but {{ copy.service }} would keep its old value; add {{ copy.host }} to --limit.
       {% endfor %}
       {% if herd_changes_tunnel | bool and herd_unselected %}
       This run changes the encryption, which would cut off the hosts that --limit excludes. Only `herdc deploy` can add a host while another is down.

@@ -15,6 +15,8 @@ herd_data_options: "{{ [herd_allow_data_change] | flatten | map('regex_replace',
 herd_excused: "{{ (herd_unselected + herd_cluster.resources | selectattr('kind', '==', 'idle_route') | map(attribute='name') | list) | join(',') }}"
 # The secrets whose values come from the secrets file, and not from `herd_secrets`.
 herd_stored_names: "{{ herd_stored.herd_secrets | default({}) | reject('in', herd_cluster.get('secrets_with_source', [])) | list }}"
+# The secrets that this run sends to any host.
+herd_delivered_names: "{{ herd_selected | map('extract', hostvars) | map(attribute='herd_secret_names', default=[]) | flatten | unique }}"
 herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.

@@ -26,7 +26,8 @@ COPY --chown=0:0 std/start.sh /usr/local/bin/postgres-start
 COPY --chown=0:0 std/health.sh /usr/local/bin/postgres-health
 COPY --chown=0:0 std/backup.sh /usr/local/bin/postgres-backup
 COPY --chown=0:0 std/check.sh /usr/local/bin/postgres-check
-COPY --chown=0:0 std/lib.sh std/pgbackrest.sh std/settings.sh /usr/local/lib/postgres/
+COPY --chown=0:0 std/archive.sh /usr/local/bin/postgres-pgbackrest
+COPY --chown=0:0 std/lib.sh std/generations.sh std/pgbackrest.sh std/settings.sh /usr/local/lib/postgres/
 
 RUN chmod 0755 /usr/local/bin/postgres-* \
     && chmod 0644 /usr/local/lib/postgres/* \
