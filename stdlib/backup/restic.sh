@@ -11,7 +11,8 @@
 #                                 Print the time of the latest backup
 #   restic-job guard [--claim|--init]
 #                                 Fail if /data is empty, but has a backup. --init accepts that, and --claim makes this
-#                                 copy the current one. BACKUP_VOLUMES has the names of the volumes in /data.
+#                                 copy the current one. BACKUP_VOLUMES has the names of the volumes in /data. With
+#                                 BACKUP_IS_TRANSIENT, they may be empty.
 # shellcheck disable=SC2154 # variables are shared with repository.sh
 set -euo pipefail
 # shellcheck source=/dev/null # repository.sh
@@ -65,12 +66,12 @@ restore() { # [ID]
   local id
   require_empty_volume
   id=$(resolve_backup "${1:-latest}")
-  raise_generation "$id"
   trap 'rm -rf "$staging"' EXIT
   rm -rf "$staging"
   restore_to "$id" "$staging"
   ! is_empty "$staging/data" || die "the backup $id has no files"
   require_empty_volume
+  raise_generation "$id" # not earlier, because that makes it the latest backup
   find /data -mindepth 1 -depth -type d -empty ! -path "/data/$marker" ! -path /data/lost+found -delete
   chown --reference="$staging/data" /data
   chmod --reference="$staging/data" /data
@@ -117,7 +118,7 @@ guard() { # [--claim|--init]
     echo "the service has no declared volume"
   elif ! has_data && [[ ${1-} == --init ]]; then
     start_empty
-  elif ! has_data; then
+  elif ! has_data && [[ -z ${BACKUP_IS_TRANSIENT-} ]]; then
     require_no_backup
   elif [[ ! -e $own_generation_file ]]; then
     open_repository

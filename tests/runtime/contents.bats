@@ -88,14 +88,21 @@ check_change() {
     put a/{1..3}                 | rm a/*; put a/new                      | emptied
     put a/{1..9}                 | cd ..; rm -r "$volume"                 | emptied
     put a/{1..9}                 | rm -r a; put new                       | emptied | replicated
+    put {1..8} .gitkeep          | rm ./*                                 | emptied
+    put {1..30}                  | truncate --size=0 ./*                  | emptied
 
     # A database that starts from scratch:
+    put db/main                  | mv db/main ..; echo >db/main           | emptied
     put base/{1..30}             | rm -r base; put base/{1..30}           | emptied
     put base/{1..30} .cache/file | rm -r base; put base/{1..30}           | emptied
 END
 }
 
+# Shrinks a large log to nearly nothing, as Valkey does.
+compact() { put log/2 log/new && mv log/{new,index} && rm log/1; }
+
 @test "normal operation is no loss" {
+  check_change 'put log/index; truncate --size=1M log/1' compact held
   each_row check_change <<'END'
     :                            | put one                                | held
     put {1..30}                  | rm {5..30}                             | held

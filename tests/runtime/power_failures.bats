@@ -172,6 +172,7 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
 }
 
 @test "a build from another machine lasts until it ends, and no container is created from its unflushed images" {
+  run_bash deploy/builds 'token=killed; begin_build'
   run_bash deploy/builds 'token=t; begin_build'
   deploy '--restart=always web:2' "$secret"
   assert_order "$barrier" 'docker create'

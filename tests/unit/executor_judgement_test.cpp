@@ -59,6 +59,7 @@ TEST_CASE("a judgement tells new failures from earlier ones and from forecasts")
   shop.set_health("h2", "web", "unhealthy");
   CHECK(shop.verdict() == "earlier db, warning (host), new web");
   CHECK(judge(shop.scope, shop.before, shop.rows()).may_improve());
+  CHECK(judge(shop.scope, shop.rows(), shop.rows()).may_improve());
 }
 
 TEST_CASE("a judgement covers the selection and its dependents") {

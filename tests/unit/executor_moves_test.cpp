@@ -151,7 +151,7 @@ TEST_CASE("a repair precedes the chores, but not its dependencies") {
   }
   SECTION("its only container was on a lost host") {
     shop.report("h1", "web", Action::add);
-    record.versions.push_back({.names = {"web"}});
+    record.versions.push_back({.sources = {}, .names = {"web"}});
   }
 
   std::vector<std::string> names;
@@ -338,6 +338,10 @@ TEST_CASE("the plan names the migrations that a loss of data makes pending") {
     CHECK_THAT(shop.steps(), !ContainsSubstring("migrate"));
     shop.scope.overrides.empty_volumes = {{"h2", "rows"}};
     CHECK_THAT(shop.steps(), ContainsSubstring("add db@h2; run migrate@h3"));
+
+    shop.report("h2", "db", Action::update_in_place);  // it only accepts the files that it runs with
+    shop.report_data("h2", "db");
+    CHECK_THAT(shop.steps(), !ContainsSubstring("migrate"));
   }
 }
 

@@ -261,8 +261,14 @@ std::vector<DirectoryMove> moved_directories(const backend::Transition& transiti
 /// Reports services that move to other hosts and leave their data behind.
 void check_host_moves(const backend::PlanContext& context, const DataMountsDiff& mounts) {
   const auto &before = context.before, &after = context.after;
-  std::set<std::string> reported;  // the jobs of a database mount its volumes too
-  for (const auto service : model::all<model::ServiceView>(after.model)) {
+  // Backup jobs mount the volumes of a service too. The error names the service, whose `on` the user has
+  // edited.
+  std::set<std::string> reported;
+  std::vector<model::ServiceView> services;
+  std::ranges::copy(model::all<model::ServiceView>(after.model), std::back_inserter(services));
+  std::ranges::stable_partition(
+      services, [&](auto service) { return !after.model.jobs.contains(after.model.id_of(*service)); });
+  for (const auto service : services) {
     if (service.mounts().empty()) continue;
     const auto& old_name = context.service_renames.old_name(service->name);
     const auto hosts =

@@ -212,7 +212,12 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
          .on_line = on_line});
     // This follows a failure too, so that the finished images are reused.
     status = copy_builds(copy.path(), build.directory);
-    if (result.exit_code == platform::interrupted_status) return false;
+    if (result.exit_code == platform::interrupted_status) {
+      // Otherwise, the host would take its next reboot for a power failure during this build.
+      const int interrupts = platform::InterruptCounter::count();
+      if (has_begun_on_host) HostClient(*hosts, build.host).tolerating(interrupts).end_build();
+      return false;
+    }
     if (result.exit_code != 0) {
       status = Failure{"the images were not built; --verbose shows the whole log\n" + result.errors};
     }

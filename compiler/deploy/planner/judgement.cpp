@@ -153,9 +153,8 @@ bool Judgement::has_passed() const {
 }
 
 bool Judgement::may_improve() const {
-  return std::ranges::any_of(problems, [](const auto& problem) {
-    return problem.is_new && problem.may_recover && !problem.is_warning;
-  });
+  return std::ranges::any_of(problems,
+                             [](const auto& problem) { return problem.may_recover && !problem.is_warning; });
 }
 
 Judgement judge(const Scope& scope, const std::vector<StatusRow>& before,

@@ -23,7 +23,7 @@ struct Judgement {
   std::vector<Problem> problems;
 
   bool has_passed() const;
-  /// Returns whether the deployment has caused a failure that may still end by itself.
+  /// Returns whether a failure may still end by itself. An earlier one may, because its cause was repaired.
   bool may_improve() const;
 };
 

@@ -64,11 +64,24 @@ std::vector<Migration> add_migrations(Draft& draft, const Names& users, const st
   return migrations;
 }
 
-/// Returns whether --init-volume names one of the volumes of a service on each of its hosts.
-bool starts_without_data(const Scope& scope, const Deployment::Service& service) {
+/// Returns whether a service is running with files in a volume, at the path that the source declares.
+bool is_in_use(const Draft& draft, const Deployment::Service& service, const std::string& host,
+               const std::string& volume) {
+  const auto* line = draft.find<ServiceReport>(host, service.name);
+  const auto* container = draft.find<ContainerReport>(host, service.name);
+  const auto* mount = draft.find<MountReport>(host, volume);
+  return line != nullptr && line->running && container != nullptr && mount != nullptr &&
+         std::ranges::count(container->volumes, volume) > 0 &&
+         std::ranges::count(mounts_on(service, host), mount->storage, &Deployment::Mount::storage) > 0;
+}
+
+/// Returns whether --init-volume names one of the volumes of a service on each of its hosts. For a volume
+/// that is in use, the option only accepts the present files, on which no job must run a second time.
+bool starts_without_data(const Draft& draft, const Deployment::Service& service) {
   return std::ranges::any_of(service.volumes, [&](const auto& volume) {
     return std::ranges::all_of(service.hosts, [&](const auto& host) {
-      return scope.overrides.empty_volumes.contains({host, volume});
+      return draft.scope.overrides.empty_volumes.contains({host, volume}) &&
+             !is_in_use(draft, service, host, volume);
     });
   });
 }
@@ -84,7 +97,7 @@ void plan_migrations(Draft& draft) {
   }
 
   for (const auto& service : draft.scope.cluster.services) {
-    if (service.job || service.hosts.empty() || !starts_without_data(draft.scope, service)) continue;
+    if (service.job || service.hosts.empty() || !starts_without_data(draft, service)) continue;
     const auto& host = service.hosts.front();
     if (find_update_step(draft, service, host) == nullptr) continue;
     auto migrations = add_migrations(draft, {service.name}, "because " + service.name + " has lost its data");

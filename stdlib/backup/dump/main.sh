@@ -111,13 +111,13 @@ recover() { # SERVER_FLAG...
   [[ -z $(find "$directory" ! -type d ! -name '.herd-volume*' 2>/dev/null | head -n 1) ]] ||
     die "the volume of $BACKUP_SERVER is not empty; use \`herdc deploy --restore\`"
   id=$(resolve_backup latest)
-  raise_generation "$id"
   rm -rf /docker-entrypoint-initdb.d/*
   (umask 022 && cd / && run_server "$@") &>/tmp/scratch.log 9>&- &
   server=$!
   log_in 127.0.0.1
   await_server "$server"
   load "$id"
+  raise_generation "$id"
   kill "$server"
   wait "$server"
 }
@@ -137,8 +137,8 @@ restore() { # [ID] [--replace]
     die "$BACKUP_SERVER has tables; to replace its databases, stop its clients and run" \
       "\`herdc run $BACKUP_NAME-restore -- $id --replace\`"
   id=$(resolve_backup "$id")
-  raise_generation "$id"
   load "$id"
+  raise_generation "$id" # not earlier, because that makes it the latest backup
 }
 
 if command -v pg_dump >/dev/null; then
