@@ -5,7 +5,7 @@
 
 server_packages=(systemd systemd-sysv openssh-server sudo iproute2)
 # Only the benchmark installs Python, for Ansible's ping module.
-repository_packages=("${docker_packages[@]}" chrony curl jq python3 wireguard-tools wireguard-go conntrack)
+repository_packages=("${docker_packages[@]}" chrony curl jq python3 wireguard-tools wireguard-go conntrack rsync)
 
 # Units that would change the real host's kernel or wait for hardware.
 masked_units=(
