@@ -130,7 +130,7 @@ END
 
   (cd "$data" && touch {1..10100})
   succeeds db --status
-  (($(sed -n 's/^count //p' "${record[0]}") <= 10001 && $(wc -l <"${record[0]}") < 300))
+  (($(awk '$1 == "count" { print $2 }' "${record[0]}") <= 10001 && $(wc -l <"${record[0]}") < 300))
 }
 
 @test "the status fails until the files return, whatever the program writes" {

@@ -141,7 +141,7 @@ END
   local digest
   printf -v digest %064d 7
   docker fake info DriverStatus '[[driver-type io.containerd.snapshotter.v1]]'
-  docker fake image built id=sha256:manifest
+  docker fake image built id=sha256:manifest label.org.herdc.built-for=shop
   write_file "$FAKE/manifest.json" "[{\"Config\":\"blobs/sha256/$digest\"}]"
   on_docker 'save *' 'exec tar -cC "$FAKE" manifest.json'
   XDG_CACHE_HOME=$HERD_ROOT/cache run_bash docker/images '
