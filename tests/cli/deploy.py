@@ -695,7 +695,7 @@ class Images(Remote):
                                for name in ("site", "idle")))
         self.answer("pull",
                     *({"kind": "image", "resource": build[key]} for build in builds for key in ("reference", "id")))
-        self.deploy()
+        self.deploy("--wait=1", code=1)  # the host keeps reporting the service as missing
         self.assertEqual(self.docker("save"), [f"save {self.ids()['web']}"])
 
     def test_a_rejected_login_stops_before_the_build(self):

@@ -417,7 +417,7 @@ add_runtime_file deploy/builds.sh <<'END_OF_RUNTIME_FILE'
 #
 # /var/lib/herd/owners/DEPLOYMENT/builds has one signed build on each line, the last one to be deployed at the end.
 import common/files common/messages common/project common/report deploy/session docker/client docker/images
-import host/ownership host/records docker/receive
+import docker/arrivals docker/receive host/ownership host/records
 
 readonly kept_builds=1000
 
@@ -452,8 +452,16 @@ save_image() {
   docker save "$REPLY" | gzip --fast | base64 --wrap=65536 >&"$report_fd"
 }
 
-# Enclose a build that the caller runs in this host's engine. The end writes its images to the disk.
-begin_build() { begin_arrival "build.for-$token"; }
+# Enclose a build that the caller runs in this host's engine. The end writes its images to the disk. A caller that was
+# killed has left its build open, and a reboot would then discard all newer images.
+begin_build() {
+  local file
+  for file in "$present_arrivals"/build.for-*; do
+    end_arrival "${file##*/}"
+  done
+  begin_arrival "build.for-$token"
+}
+
 end_build() { end_arrival "build.for-$token"; }
 END_OF_RUNTIME_FILE
 

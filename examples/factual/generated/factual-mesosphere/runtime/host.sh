@@ -168,6 +168,7 @@ FILENAME != "-" {
     kind = $2
   } else if ($1 == "count") {
     recorded_count = $2
+    recorded_bytes = $3
   } else if ($1 == "file") {
     ++samples
     sample_identity[samples] = $2
@@ -191,16 +192,23 @@ $1 == "directory" { directories[++directory_count] = $0 }
 
 $1 == "file" {
   files[++count] = $0
-  identities[$2] = 1
+  bytes += $3
+  if ($5 == "visible") visible_files[++visible_count] = $0
+  size_by_identity[$2] = $3
   fingerprints[fingerprint()] = 1
   size_of[$6] = $3
 }
 
 function is_nearly_none(part) { return part * 10 <= samples }
 
+# Tests whether a recorded file still exists, and was not truncated to nothing.
+function is_intact(i) {
+  return (sample_identity[i] in size_by_identity) && (size_by_identity[sample_identity[i]] > 0 || sample_size[i] == 0)
+}
+
 function count_remaining(    i, remaining) {
   for (i = 1; i <= samples; ++i) {
-    remaining += (sample_identity[i] in identities) || (sample_fingerprint[i] in fingerprints)
+    remaining += is_intact(i) || (sample_fingerprint[i] in fingerprints)
   }
   return remaining
 }
@@ -219,6 +227,8 @@ function was_replaced_in_operation() {
   if (count * 2 <= recorded_count) return 0
   if (kind == "replicated") return 1 # the other instances have filled it again
   if (state == "emptied") return 0
+  # A compaction can also shrink the data that much, but then rewrites an index, as Valkey does.
+  if (bytes * 10 < recorded_bytes && count_rewritten() == 0) return 0
   return has_survivor || is_large || (!had_directories && !is_nearly_none(count_rewritten()))
 }
 
@@ -231,8 +241,12 @@ function print_sample(lines, total,    step, position) {
 END {
   is_emptied = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
   print is_emptied ? "emptied" : "held"
-  print "count", count + 0
-  print_sample(files, count)
+  printf "count %d %.0f\n", count, bytes
+  if (visible_count > 0) {
+    print_sample(visible_files, visible_count)
+  } else {
+    print_sample(files, count)
+  }
   print_sample(directories, directory_count)
 }
 END_OF_RUNTIME_FILE
@@ -404,7 +418,7 @@ add_runtime_file host/contents.sh <<'END_OF_RUNTIME_FILE'
 # Recording what each volume holds, to notice that it was emptied even after its program has written new files.
 #
 # The record `contents/KEY` starts with the line "STATE KIND NAME STORAGE". STATE is `held` or `emptied`, and KIND is
-# `single`, `replicated` or `transient`. The line "count FILES" and a sample of the output of list_volume.pl follow.
+# `single`, `replicated` or `transient`. The line "count FILES BYTES" and a sample from list_volume.pl follow.
 # Once a volume is emptied, those stay until its files return or the record is deleted. compare_contents.awk decides.
 import common/files common/messages common/paths common/project
 import host/data host/records host/space host/storage host/volume_files host/volume_states
