@@ -19,7 +19,9 @@ for host in "${machines[@]}"; do
 done
 
 in_new_clone=("${in_clone[@]}" "HERD_VAULT_KEY=$key")
-refused --restore "${in_new_clone[@]}" herdc deploy --yes --build-network host --wait 300
+refused "run \`herdc deploy --rebuild app\`" "${in_new_clone[@]}" herdc deploy --yes
+lost_images=$(grep -oP 'herdc deploy --rebuild \K[\w-]+' <<<"$output" | sort -u | paste -sd ,)
+refused --restore "${in_new_clone[@]}" herdc deploy --yes --build-network host --wait 300 --rebuild "$lost_images"
 expect 0 workstation "${in_new_clone[@]}" herdc deploy --yes --build-network host --wait 300 --restore db-data,uploads
 deployment_log=$output
 show_output
