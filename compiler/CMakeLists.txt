@@ -85,7 +85,7 @@ herdc_embed(herdc_runtime runtime_files ${CMAKE_CURRENT_SOURCE_DIR}/runtime ${ru
 file(GLOB backend_runtime_files CONFIGURE_DEPENDS backend/*/runtime/*)
 herdc_embed(herdc_runtime backend_runtime_files ${CMAKE_CURRENT_SOURCE_DIR}/backend ${backend_runtime_files})
 
-# embed_script(TARGET NAME FILE): embeds one shell program that herdc itself runs.
+# embed_script(TARGET NAME FILE): embeds one program that herdc itself runs.
 function(embed_script target name file)
   cmake_path(ABSOLUTE_PATH file)
   cmake_path(GET file PARENT_PATH directory)
@@ -93,8 +93,10 @@ function(embed_script target name file)
 endfunction()
 embed_script(herdc_remote become_script remote/scripts/become.sh)
 embed_script(herdc_remote become_with_password_script remote/scripts/become_with_password.sh)
+embed_script(herdc_remote session_script remote/scripts/session.pl)
 embed_script(herdc_remote skip_login_script remote/scripts/skip_login.sh)
 embed_script(herdc_remote start_script remote/scripts/start.sh)
+embed_script(herdc_remote start_session_script remote/scripts/start_session.sh)
 embed_script(herdc_executor pack_script deploy/executor/scripts/pack.sh)
 embed_script(herdc_executor relay_script deploy/executor/scripts/relay.sh)
 embed_script(herdc_executor tunnel_script deploy/executor/scripts/tunnel.sh)

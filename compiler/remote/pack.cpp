@@ -1,11 +1,25 @@
 #include <archive.h>
 #include <archive_entry.h>
+#include <herdc/embedded_session_script.h>
 
 #include "compiler/remote/transport.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::remote {
+namespace {
+
+Files with_session_script(Files files) {
+  files["session.pl"] = {std::string(embedded::session_script.front().bytes)};
+  return files;
+}
+
+}  // namespace
+
+unsigned mode_of(const std::string& path, const File& file) {
+  if (path.starts_with("secrets/")) return 0600;
+  return file.is_executable ? 0755 : 0644;
+}
 
 std::string pack(const Files& files) {
   std::string bytes;
@@ -23,7 +37,7 @@ std::string pack(const Files& files) {
     auto* entry = archive_entry_new();
     archive_entry_set_pathname(entry, path.c_str());
     archive_entry_set_filetype(entry, AE_IFREG);
-    archive_entry_set_perm(entry, path.starts_with("secrets/") ? 0600 : file.is_executable ? 0755 : 0644);
+    archive_entry_set_perm(entry, mode_of(path, file));
     archive_entry_set_size(entry, std::ssize(file.bytes));
     is_written &= archive_write_header(writer, entry) == ARCHIVE_OK &&
                   archive_write_data(writer, file.bytes.data(), file.bytes.size()) == std::ssize(file.bytes);
@@ -35,6 +49,6 @@ std::string pack(const Files& files) {
 }
 
 SharedFiles::SharedFiles(Files contents)
-    : files(std::move(contents)), archive(pack(files)), digest(sha256(archive)) {}
+    : files(std::move(contents)), archive(pack(with_session_script(files))), digest(sha256(archive)) {}
 
 }  // namespace herdc::remote

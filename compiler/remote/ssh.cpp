@@ -5,6 +5,7 @@
 #include <herdc/embedded_become_with_password_script.h>
 #include <herdc/embedded_skip_login_script.h>
 #include <herdc/embedded_start_script.h>
+#include <herdc/embedded_start_session_script.h>
 
 #include <filesystem>
 #include <fstream>
@@ -29,13 +30,12 @@ constexpr int ssh_failed = 255;
 /// A server, such as a jump host, starts to drop connections once 10 are logging in. Source: sshd_config(5),
 /// `MaxStartups`.
 constexpr int safe_logins = 8;
-/// The line that precedes the output of a command in each stream. The login may print anything before it.
-constexpr std::string_view start_marker = "herd:started";
 /// The line that follows the standard error of a command that has succeeded. The exit status alone does not
 /// prove that, because it passes through sudo and the login shell.
 constexpr std::string_view success_marker = "herd:succeeded";
-/// The exit status of scripts/start.sh if the host lacks the shared files, as it does after a reboot.
-constexpr int lacks_shared_files = 75;
+/// A session takes three descriptors, and a process may usually have 1,024. Beyond this number, the session
+/// that was used least recently is closed, and opened again when it is needed.
+constexpr std::size_t max_sessions = 250;
 
 const std::string& sudo_password(const SshSettings& settings) {
   HERDC_ASSERT(settings.sudo_password.has_value(), "a password is sent only if the user has given one");
@@ -88,34 +88,25 @@ std::string privilege_script(Command::User user, bool sends_password) {
                      on_one_line(embedded::become_script.front().bytes));
 }
 
-/// Returns the archive of the files that `command` needs besides its shared ones.
-std::string archive_of(const Command& command, bool sends_shared) {
-  if (!command.has_files()) return "";
-  auto files = command.files;
-  if (command.shared) {
-    std::erase_if(files, [&](const auto& entry) { return command.shared->files.contains(entry.first); });
-  }
-  if (sends_shared) files["shared.tar.gz"] = {command.shared->archive};
-  return pack(files);
-}
-
-/// Returns the script that runs the words of `command`. Its input starts with `archive_size` bytes of files.
-std::string command_script(const Command& command, std::size_t archive_size, bool sends_shared) {
+/// Returns the script that runs the words of a command without a session.
+std::string command_script(const Command& command) {
   const auto* mode_without_files = command.on_line ? "stream" : "plain";
-  return fmt::format("marker={} success={} mode={} parent={} size={} digest={}; {}", start_marker,
-                     success_marker, command.has_files() ? "files" : mode_without_files,
+  return fmt::format("marker={} success={} mode={} parent={}; {}", start_marker, success_marker,
+                     command.files.empty() ? mode_without_files : "files",
                      command.user == Command::User::root ? "/run" : "/dev/shm",
-                     command.input ? std::to_string(archive_size) : "",
-                     command.shared && !sends_shared ? command.shared->digest : "",
                      on_one_line(embedded::start_script.front().bytes));
 }
 
-/// Removes everything up to the end of the start marker from `text`. Returns whether there was one.
-bool skip_login(std::string& text) {
-  const auto line = std::string(start_marker) + "\n";
-  const auto marker = text.find(line);
-  if (marker != std::string::npos) text.erase(0, marker + line.size());
-  return marker != std::string::npos;
+/// Returns the script that starts a session.
+std::string session_script(const SharedFiles& shared) {
+  return fmt::format("marker={} parent=/run size={} digest={}; {}", start_marker, shared.archive.size(),
+                     shared.digest, on_one_line(embedded::start_session_script.front().bytes));
+}
+
+/// Returns whether a command has failed before its start, and not because herdc has given up on it.
+bool can_repeat(const Attempt& attempt, const Command& command) {
+  return !attempt.has_started && attempt.result.exit_code != platform::exceeded_limit &&
+         platform::InterruptCounter::count() <= command.tolerated_interrupts;
 }
 
 /// Removes the success marker from `errors`. Returns whether there was one.
@@ -165,6 +156,9 @@ SshTransport::SshTransport(SshSettings settings)
     : settings_(std::move(settings)), sockets_(socket_parent()), retries_(safe_logins) {}
 
 SshTransport::~SshTransport() {
+  std::vector open(std::move_iterator(sessions_.begin()), std::move_iterator(sessions_.end()));
+  platform::for_each_concurrently(open.size(), open.size(), [&](std::size_t i) { open[i].session.reset(); });
+
   Words paths;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(sockets_.path(), ignored)) paths.push_back(entry.path());
@@ -228,28 +222,29 @@ Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Wo
   return platform::run_attached(attached_on_host(host, user, false, command, has_terminal));
 }
 
-SshTransport::Attempt SshTransport::start(const backend::Deployment::Host& host, const Command& command,
-                                          bool sends_password, bool sends_shared) {
+Attempt SshTransport::run_alone(const backend::Deployment::Host& host, const Command& command,
+                                bool sends_password) {
+  HERDC_ASSERT(!command.input, "only a session carries input");
   const auto password = sends_password ? sudo_password(settings_) + "\n" : "";
-  const auto archive = archive_of(command, sends_shared);
-  Words words = {"sh", "-c", command_script(command, archive.size(), sends_shared), "herd"};
+  const auto archive = command.files.empty() ? "" : pack(command.files);
+  Words words = {"sh", "-c", command_script(command), "herd"};
   words.insert(words.end(), command.words.begin(), command.words.end());
   platform::Subprocess program{.words = on_host(host, command.user, sends_password, words),
                                .input = {stream_of(password), stream_of(archive)},
-                               .keeps_input_open = command.on_line && !command.has_files(),
+                               .keeps_input_open = command.on_line && command.files.empty(),
                                .blocks_sigint = command.user != Command::User::any,
                                .tolerated_interrupts = command.tolerated_interrupts,
                                .limits = command.limits};
-  if (command.input) program.input.push_back(command.input);
 
   Attempt attempt;
   std::string early_errors;
   bool has_log_started = false;
+  bool has_succeeded = false;
   if (command.on_line) {
     program.on_line = [&](bool is_stderr, std::string_view line) {
       auto& has_started = is_stderr ? has_log_started : attempt.has_started;
       if (is_stderr && has_started && line.ends_with(success_marker)) {
-        attempt.has_succeeded = true;
+        has_succeeded = true;
         line.remove_suffix(success_marker.size());
         if (line.empty()) return;
       }
@@ -258,43 +253,70 @@ SshTransport::Attempt SshTransport::start(const backend::Deployment::Host& host,
       if (is_stderr && early_errors.size() < 65536) early_errors.append(line).append("\n");
     };
   }
-  settings_.on_wait(host.name, true);
   attempt.result = platform::run(std::move(program));
-  settings_.on_wait(host.name, false);
-  if (attempt.result.exit_code == platform::exceeded_limit) {
-    return {attempt.result, true};  // it may have started
-  }
+  const int status = attempt.result.exit_code;
+  if (status == platform::exceeded_limit) return attempt;
+
   if (!has_log_started) attempt.result.errors += early_errors;
   attempt.has_started |= skip_login(attempt.result.output);
   skip_login(attempt.result.errors);
-  attempt.has_succeeded |= remove_success_marker(attempt.result.errors);
+  has_succeeded |= remove_success_marker(attempt.result.errors);
+  attempt.has_logged_in = attempt.has_started;
+  attempt.has_answer = attempt.has_started && status != ssh_failed && (status != 0 || has_succeeded);
   return attempt;
 }
 
-SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
-                                            bool sends_password) {
-  if (!command.shared) return start(host, command, sends_password, false);
-  std::unique_lock lock(mutex_);
-  const bool has_received = have_shared_.contains(host.name);
-  lock.unlock();
-
-  if (has_received && !command.input) {  // an input could not be sent again
-    auto first = start(host, command, sends_password, false);
-    if (first.has_started || first.result.exit_code != lacks_shared_files) return first;
+std::pair<std::shared_ptr<Session>, bool> SshTransport::session_for(const backend::Deployment::Host& host,
+                                                                    const Command& command,
+                                                                    bool sends_password) {
+  std::list<OpenSession> closing;  // outlives the lock, because closing a session waits for its host
+  const std::lock_guard lock(mutex_);
+  const auto found = std::ranges::find(sessions_, host.name, &OpenSession::host);
+  if (found != sessions_.end()) {
+    const bool is_usable = found->has_sent_password == sends_password && found->session->accepts(command);
+    auto& destination = is_usable ? sessions_ : closing;
+    destination.splice(destination.begin(), sessions_, found);
+    if (is_usable) return {sessions_.front().session, false};
   }
-  auto last = start(host, command, sends_password, true);
-  lock.lock();
-  if (last.has_started) have_shared_.insert(host.name);
-  return last;
+  if (sessions_.size() >= max_sessions) closing.splice(closing.end(), sessions_, std::prev(sessions_.end()));
+
+  const Words words = {"sh", "-c", session_script(*command.shared), "herd", command.words.front()};
+  const auto password = sends_password ? sudo_password(settings_) + "\n" : "";
+  auto session = std::make_shared<Session>(on_host(host, Command::User::root, sends_password, words),
+                                           password, command.shared);
+  sessions_.push_front({host.name, sends_password, session});
+  return {std::move(session), true};
 }
 
-SshTransport::Attempt SshTransport::attempt_with_retries(const backend::Deployment::Host& host,
-                                                         const Command& command, bool sends_password) {
+Attempt SshTransport::run_in_session(const backend::Deployment::Host& host, const Command& command,
+                                     bool sends_password) {
+  while (true) {
+    const auto [session, is_new] = session_for(host, command, sends_password);
+    auto attempt = session->run(command);
+    if (!session->accepts(command)) {
+      const std::lock_guard lock(mutex_);
+      sessions_.remove_if([&](const OpenSession& open) { return open.session == session; });
+    }
+    if (is_new || !can_repeat(attempt, command)) return attempt;
+  }
+}
+
+Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
+                              bool sends_password) {
+  settings_.on_wait(host.name, true);
+  auto result = command.shared ? run_in_session(host, command, sends_password)
+                               : run_alone(host, command, sends_password);
+  settings_.on_wait(host.name, false);
+  return result;
+}
+
+Attempt SshTransport::attempt_with_retries(const backend::Deployment::Host& host, const Command& command,
+                                           bool sends_password) {
   const int running_at_start = ++running_;
   auto last = attempt(host, command, sends_password);
   const int running_at_end = running_--;
   if (running_at_start <= safe_logins && running_at_end <= safe_logins) return last;
-  for (int retry = 1; retry <= 2 && last.can_repeat(command) && last.result.exit_code == ssh_failed;
+  for (int retry = 1; retry <= 2 && can_repeat(last, command) && last.result.exit_code == ssh_failed;
        ++retry) {
     platform::pause(std::chrono::seconds(retry));
     retries_.acquire();
@@ -311,24 +333,28 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
   lock.unlock();
 
   auto last = attempt_with_retries(host, command, sends_password);
-  const bool has_sudo_refused = last.can_repeat(command) && last.result.exit_code != ssh_failed;
+  const bool has_sudo_refused =
+      can_repeat(last, command) && !last.has_logged_in && last.result.exit_code != ssh_failed;
   if (has_sudo_refused && !sends_password && settings_.sudo_password) {
     last = attempt(host, command, true);
     lock.lock();
-    if (last.has_started) need_password_.insert(host.name);
+    if (last.has_logged_in) need_password_.insert(host.name);
     lock.unlock();
   }
 
   const auto& [status, output, errors] = last.result;
   if (platform::InterruptCounter::count() > command.tolerated_interrupts) return Failure{"interrupted"};
+  if (last.has_answer) return std::move(last.result);
   if (status == platform::exceeded_limit) return Failure{errors};
   if (status == ssh_failed) {
     return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
   }
-  if (status == 0 && !(last.has_started && last.has_succeeded)) {
+  if (last.has_logged_in && status != 0) {
+    return Failure{errors.empty() ? "the connection was lost" : last_line(errors)};
+  }
+  if (status == 0) {
     return Failure{"the command has ended without its answer; check sudo and the login scripts of the host"};
   }
-  if (last.has_started) return std::move(last.result);
   return Failure{fmt::format(
       "cannot become root: {}; allow sudo for this user, {}, or set `ssh.user` to \"root\"",
       last_line(errors), settings_.sudo_password ? "check the password" : "pass --ask-sudo-password")};

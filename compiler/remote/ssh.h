@@ -1,11 +1,13 @@
 #pragma once
 
 #include <atomic>
+#include <list>
 #include <mutex>
 #include <optional>
 #include <semaphore>
 #include <set>
 
+#include "compiler/remote/session.h"
 #include "compiler/remote/transport.h"
 
 namespace herdc::remote {
@@ -21,7 +23,8 @@ struct SshSettings {
 };
 
 /// Runs commands through the system's OpenSSH, with the user's configuration, or directly if the host is this
-/// machine. Each host has one connection, which no other host or run shares, and which ends with this object.
+/// machine. Each host has one connection and one `Session`, which no other host or run shares, and which end
+/// with this object.
 class SshTransport : public Transport {
  public:
   explicit SshTransport(SshSettings settings);
@@ -36,14 +39,12 @@ class SshTransport : public Transport {
                      bool has_terminal);
 
  private:
-  struct Attempt {
-    platform::ProgramResult result;
-    bool has_started = false;    ///< SSH and sudo have worked
-    bool has_succeeded = false;  ///< the host has confirmed the exit status 0
-
-    /// A command that has started must not run twice, and its input can be read only once.
-    bool can_repeat(const Command& command) const { return !has_started && !command.input; }
+  struct OpenSession {
+    std::string host;
+    bool has_sent_password = false;
+    std::shared_ptr<Session> session;
   };
+
   /// Returns the command that runs `words` on a host as `user`. With `sends_password`, the first line of its
   /// input must be the sudo password.
   std::vector<std::string> on_host(const backend::Deployment::Host& host, Command::User user,
@@ -53,10 +54,13 @@ class SshTransport : public Transport {
   std::vector<std::string> attached_on_host(const backend::Deployment::Host& host, Command::User user,
                                             bool sends_password, std::vector<std::string> words,
                                             bool has_terminal = false) const;
-  /// Runs a command once. Its shared files are sent only if `sends_shared` is set.
-  Attempt start(const backend::Deployment::Host& host, const Command& command, bool sends_password,
-                bool sends_shared);
-  /// Works like `start`, and sends the shared files unless the host has them.
+  /// Runs a command that needs no session, with an SSH command of its own.
+  Attempt run_alone(const backend::Deployment::Host& host, const Command& command, bool sends_password);
+  /// Returns the host's session, and whether it is new. Opens one unless there is one that accepts `command`.
+  std::pair<std::shared_ptr<Session>, bool> session_for(const backend::Deployment::Host& host,
+                                                        const Command& command, bool sends_password);
+  /// Runs a command in the host's session, or in a new one if that turns out to have ended.
+  Attempt run_in_session(const backend::Deployment::Host& host, const Command& command, bool sends_password);
   Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
   /// Works like `attempt`, but repeats a login that a server may have dropped because of concurrent ones.
   Attempt attempt_with_retries(const backend::Deployment::Host& host, const Command& command,
@@ -68,7 +72,7 @@ class SshTransport : public Transport {
   std::counting_semaphore<> retries_;    ///< limits the number of concurrent retries
   std::mutex mutex_;                     ///< guards the members below
   std::set<std::string> need_password_;  ///< the hosts whose sudo needs it; no other receives it
-  std::set<std::string> have_shared_;    ///< the hosts that have received shared files
+  std::list<OpenSession> sessions_;      ///< the one that was used last comes first
 };
 
 /// The values of the keywords of ssh_config(5), by their lowercase names.

@@ -17,12 +17,13 @@ struct File {
 /// Files by their relative path.
 using Files = std::map<std::string, File>;
 
-/// Files that many commands need, so that a host receives them once and keeps them in memory.
+/// The files with which a session starts. They are packed once, and sent only to a host that lacks them. They
+/// must have no secrets.
 struct SharedFiles {
   explicit SharedFiles(Files contents);
 
   const Files files;
-  const std::string archive;  ///< see `pack`
+  const std::string archive;  ///< see `pack`; it also has the host's side of the session
   const std::string digest;   ///< of the archive
 };
 
@@ -47,10 +48,9 @@ struct Command {
   /// A host must not make herdc wait forever or fill its memory. Only output that is streamed to the user
   /// needs no limits.
   platform::ProgramLimits limits = {.time = std::chrono::minutes(2), .output_bytes = 8u << 20};
-  /// These count as `files` too. They must have no secrets, and `user` must be root.
+  /// If set, the command runs in the host's `Session`, as root, and the program is a script among these
+  /// files. Only such a command can have `input`.
   std::shared_ptr<const SharedFiles> shared = {};
-
-  bool has_files() const { return !files.empty() || shared != nullptr; }
 };
 
 /// Runs commands on hosts. Tests substitute a fake.
@@ -72,7 +72,10 @@ class Transport {
                                     const std::vector<std::string>& words) = 0;
 };
 
-/// Returns `files` as a gzip-compressed tar archive. Those in `secrets/` are readable only by their owner.
+/// Returns the permission bits of a file on a host. Those in `secrets/` are readable only by their owner.
+unsigned mode_of(const std::string& path, const File& file);
+
+/// Returns `files` as a gzip-compressed tar archive.
 std::string pack(const Files& files);
 
 }  // namespace herdc::remote

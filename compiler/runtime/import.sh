@@ -2,10 +2,6 @@
 # The entry point of herdc's runtime, the Bash library behind the generated scripts. A script sources this file, and
 # then imports the modules that it needs. herdc links each folder of the library into one file, runtime/FOLDER.sh.
 
-if declare -F import >/dev/null; then
-  return # a probe sources several scripts in one process
-fi
-
 # The directory that contains runtime/. Links are resolved once, because a deployment may switch them during a run.
 generated_directory=$(CDPATH='' cd -P -- "${BASH_SOURCE[0]%runtime/import.sh}." && pwd)
 
@@ -16,11 +12,21 @@ declare -gA imported_modules=()
 is_importing=''
 module_directory='' # holds copies of the modules during an import; empty if it could not be created
 
+# use_generated_directory DIRECTORY: switches to another generated directory, which must have the same runtime.
+use_generated_directory() {
+  CDPATH='' cd -P -- "$1" || return
+  generated_directory=$PWD
+  cd -- "$OLDPWD"
+}
+
+# is_imported FOLDER/MODULE
+is_imported() { [[ -n ${imported_modules[$1]-} ]]; }
+
 # import FOLDER/MODULE...: runs each module, unless that has been done before. The first call clears the EXIT trap.
 import() {
   local module
   for module in "$@"; do
-    if [[ -n ${imported_modules[$module]-} ]]; then
+    if is_imported "$module"; then
       continue
     elif [[ -n $is_importing ]]; then
       run_module "$module"

@@ -123,7 +123,9 @@ void add_module(artifact::Tree& tree, std::string_view module, const model::Decl
 void add_import(artifact::Lines& lines, std::string_view module, int depth) {
   std::string up;
   for (int i = 0; i < depth; ++i) up += "../";
-  lines.add(fmt::format(R"sh(source "$(dirname -- "${{BASH_SOURCE[0]}}")/{}runtime/import.sh")sh", up));
+  // A session has loaded the runtime already, and saves the process of `dirname`.
+  lines.add(fmt::format(
+      R"sh(declare -F import >/dev/null || source "$(dirname -- "${{BASH_SOURCE[0]}}")/{}runtime/import.sh")sh", up));
   lines.add(fmt::format("import {}", module));
 }
 

@@ -498,7 +498,7 @@ Answer HostClient::save_image(const std::string& id, std::ostream& base64) const
 }
 
 Answer HostClient::remove_old_images() const {
-  return in_release("run", {"images/gc.sh"});
+  return in_release("collect_images", {});
 }
 
 // --- Services ---

@@ -12,12 +12,11 @@
 namespace herdc::deploy {
 namespace {
 
-/// Returns the host script and the modules that it imports, below tree/.
+/// Returns the host script and the runtime, below tree/.
 remote::Files host_script_files(const artifact::Tree& tree) {
-  static const auto modules = runtime::paths_for(backend::host_script_module);
   remote::Files files;
   for (const auto& [path, file] : tree.artifacts) {
-    if (path == backend::host_script || modules.contains(path)) {
+    if (path == backend::host_script || path.starts_with("runtime/")) {
       files["tree/" + path] = {file.bytes, file.executable};
     }
   }

@@ -5,19 +5,8 @@
 #   success  The line that ends the standard error if the command has succeeded
 #   mode     `plain`, `stream` for a command that runs until the caller disconnects, or `files`
 #   parent   For `files`, a directory in memory
-#   size     For `files`, the size of the archive if more input follows it
-#   digest   For `files`, the SHA-256 digest of the shared files if an earlier command has sent them
 #
-# With `files`, the input starts with an archive, and the first argument is a script in it or in the shared files. Those
-# arrive as its member shared.tar.gz, and only for root, who alone can write to `parent`.
-kept=$parent/herd-shared.tar.gz
-# The file stays open, because another run may replace it. Status 75 makes ssh.cpp send the files again.
-if [ -n "$digest" ]; then
-  [ -f "$kept" ] || exit 75
-  exec 4<"$kept"
-  [ "$(sha256sum </dev/fd/4)" = "$digest  -" ] || exit 75
-fi
-
+# With `files`, the input is an archive, and the first argument is a script in it.
 echo "$marker"
 echo "$marker" >&2
 export HERD_CALLER=herdc
@@ -45,20 +34,7 @@ directory=$(mktemp -d "$parent/herd-deploy.XXXXXX") || exit
 trap 'rm -rf "$directory"' EXIT
 trap : HUP INT PIPE TERM
 
-if [ -n "$size" ]; then
-  # dd reads nothing beyond the archive.
-  dd bs="$size" count=1 iflag=fullblock status=none | tar -xmzf - -C "$directory" || exit
-else
-  tar -xmzf - -C "$directory" || exit
-fi
-
-if [ -n "$digest" ]; then
-  tar -xmzf - -C "$directory" <&4 || exit
-  exec 4<&-
-elif [ -f "$directory/shared.tar.gz" ]; then
-  tar -xmzf "$directory/shared.tar.gz" -C "$directory" || exit
-  chmod 0600 "$directory/shared.tar.gz" && mv -fT "$directory/shared.tar.gz" "$kept"
-fi
+tar -xmzf - -C "$directory" || exit
 
 unset HERD_SECRETS
 if [ -d "$directory/secrets" ]; then

@@ -101,19 +101,31 @@ print_captured() {
 # descriptor 9, the lock of a deployment step.
 without_descriptors() { "$@" </dev/null 9>&- {report_fd}>&-; }
 
+# keep_status COMMAND...: runs a command without `set -e`, and returns its status in REPLY. Unlike a condition, this
+# lets a script that runs in a subshell use `set -e` again.
+keep_status() {
+  local -
+  set +e
+  "$@"
+  REPLY=$?
+}
+
 # collect COMMAND...: runs a command with its output in files, so that it finishes even if the connection is lost. Sets
 # `captured_reports` and `captured_log`, and returns the command's status.
 collect() {
-  local prefix=$capture_directory/output status=0
-  without_descriptors "$@" >"$prefix.reports" 2>"$prefix.log" || status=$?
+  local prefix=$capture_directory/output status
+  REPLY=1 # in case a file cannot be created
+  keep_status without_descriptors "$@" >"$prefix.reports" 2>"$prefix.log"
+  status=$REPLY
   read_captured "$prefix"
   return "$status"
 }
 
 # capture COMMAND...: runs a command like `collect`, and prints its reports and its log.
 capture() {
-  local status=0
-  collect "$@" || status=$?
+  local status
+  keep_status collect "$@"
+  status=$REPLY
   print_captured
   return "$status"
 }

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/flush common/messages host/adoptions
+import deploy/forks
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/migrations deploy/revision deploy/usage deploy/verification
+import deploy/migrations deploy/requests deploy/revision deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -47,6 +48,7 @@ declare -gA operations=(
   ['remove']='release remove_service'
   ['pull']='release pull_for_services'
   ['load']='release load_sent_image'
+  ['collect_images']='release collect_images'
   ['launch']='release launch'
   ['end_adoptions']='exclusive end_adoptions'
   ['prune_adopted']='exclusive prune_adopted'
@@ -116,19 +118,26 @@ declare -gA operations=(
 deploy_usage() {
   cat <<END
 Usage: bash DIRECTORY/tree/machines/$script_name DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+       bash DIRECTORY/tree/machines/$script_name --serve
 
 Run one step of a deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the playbook copy
 this script and the runtime to a private directory and run it as root. See "Host reports" in herdc's reference.
+With --serve, run each step that a session of herdc requests, and load the runtime only once.
 
 Exit status: that of the script that ran, 4 another deployment holds the lock, 5 the host belongs to another deployment.
 END
 }
 
 deploy_main() {
-  if [[ ${1-} == --help || ${1-} == -h ]]; then
-    deploy_usage
-    return 0
-  fi
+  case ${1-} in
+    --help | -h) deploy_usage ;;
+    --serve) serve_requests run_step ;;
+    *) run_step "$@" ;;
+  esac
+}
+
+# run_step DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+run_step() {
   [[ -n ${5-} && $1 =~ ^[^./][^/]*$ && $2 == *:*:* && -n $4 ]] ||
     die "$could_not_run" "expected a deployment, its identity, a host, a token and an operation; see --help"
   [[ -n ${operations[$5]-} ]] || die "$could_not_run" "unknown operation $5"
@@ -147,7 +156,10 @@ run_operation() {
     locked | exclusive | release) require_lock ;;&
     shared | concurrent) require_lock --shared ;;&
     admitted | exclusive | shared | release | concurrent) admit ;;&
-    release | concurrent) set -- "$releases/$1" "${@:2}" ;;
+    release | concurrent)
+      set_own_release "$releases/$1"
+      set -- "$releases/$1" "${@:2}"
+      ;;
     claiming)
       if [[ ${1-} == --take-over ]]; then
         allow_take_over

@@ -8,7 +8,7 @@ import common/capture common/cluster_hosts common/lists common/messages common/o
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
-import host/adoptions deploy/encryption deploy/releases deploy/scripts deploy/session
+import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -122,26 +122,22 @@ share_answers() {
 # has_launched SCHEDULER: a launcher would wait a minute for a scheduler that this deployment has yet to start.
 has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-$1 ]]; }
 
-# examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script in a process of its own, and prints its reports.
+# examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script, and prints its reports.
 examine() {
-  local status=0
-  collect run_with_json "${@:2}" || status=$?
+  local status
+  keep_status collect run_with_json "$work/tree" "${@:2}"
+  status=$REPLY
   print_examined "$1" "$status"
   if [[ $captured_reports == *'"needs_docker":true'* ]]; then
     probe_needs_docker=yes
   fi
 }
 
-# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in a fork. It must not be called from a condition,
-# where the script would ignore `set -e`.
+# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in the background.
 start_service_probe() {
   finish_service_probes "$((concurrent_probes - 1))"
-  (
-    stop_reports
-    set_script_name "${2##*/}"
-    # shellcheck source=/dev/null # generated for each service
-    source "$2" --json ${probe_runs_checks:+--checks} "${@:3}"
-  ) </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
+  become_script "$work/tree" "$2" ${probe_runs_checks:+--checks} "${@:3}" \
+    </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
   probed_services+=("$! $1")
   probed_names+=("$1")
 }

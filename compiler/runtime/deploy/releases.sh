@@ -8,6 +8,9 @@
 #   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
 #   unverified-NAME  see verification.sh
 import common/files common/messages common/paths common/project deploy/session host/ownership common/flush
+import docker/client host/space
+
+readonly short_of_space_percent=75
 
 releases='' # that directory
 current=''  # the link to the current release
@@ -24,11 +27,17 @@ is_intact() {
     (cd "$directory" && exec sha256sum --status --check SHA256SUMS 2>/dev/null)
 }
 
+# Tests whether the images that failed deployments have left should go before new ones arrive, and not only afterwards.
+is_short_of_space() {
+  docker_setting DockerRootDir && measure_space "$REPLY" || return 0
+  is_used_to "$short_of_space_percent" bytes || is_used_to "$short_of_space_percent" inodes
+}
+
 # deliver RELEASE SERVICE...: installs the release and makes it current. The SERVICEs already match it.
 deliver() {
   local release=$releases/$1 name
   admit "${@:2}"
-  if [[ -e $current && -f $work/tree/images/gc.sh ]]; then
+  if [[ -e $current && -f $work/tree/images/gc.sh ]] && is_short_of_space; then
     bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
   fi
   claim

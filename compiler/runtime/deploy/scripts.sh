@@ -2,24 +2,21 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
+import common/entries common/flush deploy/forks deploy/proxy deploy/releases deploy/session docker/containers docker/flush
 import docker/receive host/inventory host/moved_names host/ownership
-
-# run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
-run_with_json() { bash "$1" --json "${@:2}"; }
 
 # run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
 run_script() {
-  local release=$1 script=$2 runner=run_with_json
-  case $script in
-    images/gc.sh) runner=as_log ;;
-    slaves/*/provision.sh)
-      admit agent:
-      claim agent:
-      ;;
-  esac
-  HERD_RELEASE=$release capture "$runner" "$release/$script" "${@:3}"
+  local release=$1 script=$2
+  if [[ $script == slaves/*/provision.sh ]]; then
+    admit agent:
+    claim agent:
+  fi
+  HERD_RELEASE=$release capture run_with_json "$release" "${@:2}"
 }
+
+# collect_images RELEASE: removes the images that are no longer used.
+collect_images() { HERD_RELEASE=$1 capture as_log bash "$1/images/gc.sh"; }
 
 # --- Services ---
 
@@ -39,7 +36,7 @@ print_start_order() {
 # update_service RELEASE SERVICE [OPTION...]: runs the script of a service. If it succeeds, services/SERVICE then links
 # to RELEASE, and former/SERVICE to the release that had deployed the service before.
 update_service() {
-  local release=$1 name=$2 deployed status=0
+  local release=$1 name=$2 deployed status
   admit "$name"
   protect_releases
   if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
@@ -48,7 +45,8 @@ update_service() {
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
   forget_moved_names "$name" "$release"
 
-  run_script "$release" "core/$name.sh" "${@:3}" || status=$?
+  keep_status run_script "$release" "core/$name.sh" "${@:3}"
+  status=$REPLY
   if ((status == failed)) && [[ $deployed != "$release" ]] && has_new_secrets "$deployed" "$name"; then
     # Other services may already have stopped accepting the previous secrets. If the new ones fail too, this rolls back.
     echo "deploying the previous version of $name with the new secrets" >&2
@@ -86,7 +84,7 @@ run_earlier_version() {
     fi
   done
   begin_capture "$work" # to redact those too
-  HERD_RELEASE=$release collect run_with_json "$release/core/$name.sh" "${@:3}" || status=$?
+  HERD_RELEASE=$release collect run_with_json "$release" "core/$name.sh" "${@:3}" || status=$?
   printf %s "$captured_log" >&2 || true
   return "$status"
 }
@@ -244,7 +242,7 @@ launch() {
       die "$failed" "failed to install curl and jq: $(tail -n 1 <<<"${captured_log%$'\n'}")"
   fi
   if (($# > 2)); then
-    HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"
+    HERD_RELEASE=$release capture_with_progress run_with_json "$release" "${@:3}"
   fi
   touch -- "$releases/launched-$scheduler"
 }

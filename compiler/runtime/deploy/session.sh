@@ -9,7 +9,7 @@ readonly foreign=5 # the host belongs to another deployment
 
 # The caller's private directory. It has tree/, with this script and other generated files, and may have secrets/. A
 # caller whose tree/ is a link names the directory in HERD_WORK.
-readonly work=${HERD_WORK:-${generated_directory%/*}}
+work=''
 
 token=''          # identifies the caller's run
 taking_over=''    # `yes` if the caller may take the host over
@@ -18,6 +18,7 @@ drained_marker='' # the file that exists while the host is drained
 
 # begin_session DEPLOYMENT IDENTITY HOST TOKEN: sets the variables above, and the environment of the scripts that run.
 begin_session() {
+  work=${HERD_WORK:-${generated_directory%/*}}
   set_project "$1" "$2"
   set_host "${3,,}"
   token=$4

@@ -42,14 +42,17 @@ check_space() {
 }
 
 # is_full bytes|inodes
-is_full() { is_nearly_full "$1" && ((REPLY >= 100)); }
+is_full() { is_used_to 100 "$1"; }
 
-# is_nearly_full bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
-is_nearly_full() {
-  local used=${space[$1]} limit=${space[max_$1]}
+# is_nearly_full bytes|inodes
+is_nearly_full() { is_used_to "$nearly_full_percent" "$1"; }
+
+# is_used_to PERCENT bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
+is_used_to() {
+  local used=${space[$2]} limit=${space[max_$2]}
   ((limit > 0)) || return 1
   REPLY=$((used * 100 / limit))
-  ((REPLY >= nearly_full_percent))
+  ((REPLY >= $1))
 }
 
 # for_each_docker_directory COMMAND...: runs a command with each directory of Docker's images and containers.

@@ -22,7 +22,7 @@ count_volume_files() {
 # write_volume_file VOLUME NAME TEXT: replaces an entry of the volume's own directory with a file that has TEXT and a
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.
 write_volume_file() {
-  local file=$1/$2 temporary=$1/$2.$$-$RANDOM
+  local file=$1/$2 temporary=$1/$2.$BASHPID-$RANDOM
   if ! (umask 022 && dd of="$temporary" conv=excl,fsync status=none <<<"$3") ||
     ! rename_entry "$temporary" "$file"; then
     rm -f -- "$temporary"

@@ -1,6 +1,5 @@
 #include "compiler/support/platform/subprocess.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/wait.h>
@@ -13,6 +12,7 @@
 #include <iostream>
 #include <thread>
 
+#include "compiler/support/platform/coprocess.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/system.h"
 
@@ -49,37 +49,10 @@ class PipedChild {
   std::string& buffer_of(int stream) { return stream == STDOUT_FILENO ? result_.output : result_.errors; }
 
   Status start() {
-    std::vector<Descriptor> child_ends;
-    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-      auto ends = open_pipe();
-      if (!ends) return system_failure("run", program_.words.front());
-      // The front end is that of this process, which writes to the input and reads the others.
-      if (stream == STDIN_FILENO) std::swap(ends->front(), ends->back());
-      ::fcntl(ends->front().get(), F_SETFL, O_NONBLOCK);
-      pipes_.push_back(std::move(ends->front()));
-      child_ends.push_back(std::move(ends->back()));
-    }
-    posix_spawn_file_actions_t actions;
-    posix_spawn_file_actions_init(&actions);
-    for (int stream = 0; stream < 3; ++stream) {
-      posix_spawn_file_actions_adddup2(&actions, child_ends[stream].get(), stream);
-    }
-    if (!program_.directory.empty()) {
-      posix_spawn_file_actions_addchdir_np(&actions, program_.directory.c_str());
-    }
-    sigset_t blocked;
-    sigemptyset(&blocked);
-    if (program_.blocks_sigint) sigaddset(&blocked, SIGINT);
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-    posix_spawnattr_setsigmask(&attributes, &blocked);
-
-    const auto started = spawn(program_.words, &actions, &attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    posix_spawnattr_destroy(&attributes);
-    if (!started) return started.failure();
-    pid_ = *started;
+    auto child = spawn_with_pipes(program_);
+    if (!child) return child.failure();
+    pid_ = child->pid;
+    pipes_ = std::move(child->pipes);
     return success();
   }
 

@@ -1,7 +1,7 @@
 # Runs after a failure too.
 - name: Remove old images
   ansible.builtin.command:
-    argv: "{{ herd_call + ['run', herd_release.stdout, 'images/gc.sh'] }}"
+    argv: "{{ herd_call + ['collect_images', herd_release.stdout] }}"
   become: true
   when:
     - not ansible_check_mode and not herd_has_failed
