@@ -20,8 +20,7 @@ loaded_rules() { grep -E '^-A' "$FAKE/$1" | grep -vE 'ESTABLISHED| -i (lo|docker
   write_file "$HERD_ROOT/etc/hosts" '# herd begin blog' '10.9.9.9 www' '# herd end blog' \
     '# herd begin shop' '10.0.0.2 ops2' '# herd end shop' '10.8.8.8 other'
   as_shop 'text=$(restrict_host_port "-p tcp --dport 5432" 10.1.0.0/16 cluster)
-    with_network_lock set_rules shop.db "$text"; describe_rules "$text"; describe_rules ""
-    snapshot_firewall; rm "$firewall_directory/load"; firewall_is_active'
+    with_network_lock set_rules shop.db "$text"; describe_rules "$text"; describe_rules ""'
   assert_equal "$status $output" $'0 5432/tcp from 10.1.0.0/16\nnone'
   assert_equal "$(loaded_rules iptables)" '-A HERD-INPUT -p tcp --dport 5432 -s 10.1.0.0/16 -j RETURN
 -A HERD-INPUT -p tcp --dport 5432 -s 10.0.0.2/32 -j RETURN

@@ -17,7 +17,7 @@ has_contents() {
 replace_file() {
   local file=$1 permissions=$2
   local directory=${file%/*}
-  local temporary=$directory/.herd-new.$$
+  local temporary=$directory/.herd-new.$BASHPID
   if [[ ! -d $directory ]]; then
     install -d -m 0755 -- "$directory" || return
   fi

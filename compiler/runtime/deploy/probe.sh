@@ -4,9 +4,9 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
+import common/capture common/lists common/messages common/outcomes common/paths common/project
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
-import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
+import host/facts host/inventory host/isolation host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
 import host/adoptions deploy/encryption deploy/releases deploy/scripts deploy/session
 
@@ -104,18 +104,11 @@ run_probe_commands() {
 # share_answers ENTRY...: runs the queries that each fork would otherwise repeat. After an error, the forks repeat the
 # query and report that error.
 share_answers() {
-  if read_inventory; then
-    inspect_deployment
-  fi
-  [[ " $*" == *' service:'* ]] || return 0
-
-  import service/main job/main # only a release with services has these
-  read_own_addresses || true
-  find_cluster_blocks
-  snapshot_firewall
-  if owns; then
-    require_ownership
-    bridge_of "$first_name"
+  if [[ " $*" == *' service:'* ]]; then
+    import service/main job/main # only a release with services has these
+    read_facts
+  else
+    read_container_facts
   fi
 }
 

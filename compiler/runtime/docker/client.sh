@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # Calling the Docker client.
-import common/messages
+import common/messages common/paths
 
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
+engine_pid=''                  # the process of dockerd that they describe, if it is known
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
@@ -60,9 +61,14 @@ wait_for_docker() {
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
 docker_setting() {
-  local field=$1 value
+  local field=$1 value pid=''
+  read -r pid 2>/dev/null <"$system_root/var/run/docker.pid" || true
+  if [[ $pid != "$engine_pid" ]]; then # a restart may have changed any setting
+    docker_settings=()
+    engine_pid=$pid
+  fi
   if [[ -z ${docker_settings[$field]+known} ]]; then
-    value=$(docker info --format "{{.$field}}") || return
+    value=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
     docker_settings[$field]=$value
   fi
   REPLY=${docker_settings[$field]}

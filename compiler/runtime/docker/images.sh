@@ -52,6 +52,9 @@ image_id_of() {
 # forget_image NAME: drops a reference from the table, after a command that may have moved or removed it.
 forget_image() { image_named[$1]=''; }
 
+# Does the same for all references and IDs, because any image may have been removed.
+forget_image_names() { image_named=(); }
+
 # tag_image ID REFERENCE
 tag_image() {
   local id=$1 reference=$2

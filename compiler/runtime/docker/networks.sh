@@ -14,6 +14,8 @@ network_id_of() {
   REPLY=${network_named[$name]}
 }
 
+forget_networks() { network_named=(); }
+
 # learn_networks_of ID...: adds the networks of those inspected containers that are running. That needs no call, because
 # Docker cannot remove a network while a container runs on it.
 learn_networks_of() {

@@ -72,9 +72,7 @@ settle_arrivals() {
   is_host_engine && list_arrivals all names || return 0
   if list_arrivals cut-off names; then
     (discard_arrivals) || exit "$could_not_run"
-    for name in "${!image_named[@]}"; do
-      forget_image "$name"
-    done
+    forget_image_names
   fi
 
   list_arrivals all names || return 0

@@ -9,6 +9,8 @@ declare -gA docker_volume=()
 # is_anonymous NAME: tests whether Docker has chosen the name of a volume.
 is_anonymous() { [[ $1 =~ ^[0-9a-f]{64}$ ]]; }
 
+forget_volumes() { docker_volume=(); }
+
 # inspect_volumes NAME...: adds the volumes that are not in the table yet. Fails if one does not exist.
 inspect_volumes() {
   # shellcheck disable=SC2016 # these are variables of the template

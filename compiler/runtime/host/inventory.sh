@@ -15,6 +15,9 @@ read_inventory() {
   has_inventory=yes
 }
 
+# Makes the next reuse_inventory ask Docker.
+forget_inventory() { has_inventory=''; }
+
 # Like read_inventory, but exits if it fails.
 require_inventory() {
   require_docker_client

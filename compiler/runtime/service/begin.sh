@@ -1,12 +1,15 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host docker/client docker/containers host/ownership service/contents
+import common/messages common/this_host docker/client docker/containers host/facts host/ownership service/contents
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
 import service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
+  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
+    refresh_facts
+  fi
   find_host
   set_log_prefix "$host $service"
   require_docker_client
