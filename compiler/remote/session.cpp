@@ -315,7 +315,8 @@ void Session::read_frames(std::unique_lock<std::mutex>& lock) {
     const auto line = std::string_view(received_).substr(0, received_.find('\n'));
     const auto header = parse_header(line);
     if (!header) {
-      ending_ = {platform::exceeded_limit, "", "the answer is malformed; check the login scripts of the host"};
+      ending_ = {platform::exceeded_limit, "",
+                 "the answer is malformed; check the login scripts of the host"};
       return;
     }
     if (received_.size() < line.size() + 1 + header->size) return;

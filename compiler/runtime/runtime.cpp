@@ -125,7 +125,8 @@ void add_import(artifact::Lines& lines, std::string_view module, int depth) {
   for (int i = 0; i < depth; ++i) up += "../";
   // A session has loaded the runtime already, and saves the process of `dirname`.
   lines.add(fmt::format(
-      R"sh(declare -F import >/dev/null || source "$(dirname -- "${{BASH_SOURCE[0]}}")/{}runtime/import.sh")sh", up));
+      R"sh(declare -F import >/dev/null || source "$(dirname -- "${{BASH_SOURCE[0]}}")/{}runtime/import.sh")sh",
+      up));
   lines.add(fmt::format("import {}", module));
 }
 

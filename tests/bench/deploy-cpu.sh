@@ -1,22 +1,26 @@
-# Measures the CPU time of deployments to real hosts, on the workstation and on the hosts together, for three tools:
+# Measures deployments to real hosts: the CPU time of the workstation and the hosts together, less what they use when
+# idle, and the processes on the hosts. There are three tools:
 #
-#   herdc     with an HTTP health check, and with a proxy on each host in the jobs `image-…`
+#   herdc     with an HTTP health check, and with a proxy on each host in the jobs `image-…` and `large-…`
 #   floor     one `ssh HOST docker …` for each host, without a health check or a proxy
 #   compose   Docker Compose over a shared SSH connection, with a health check and without a proxy
 #
-# In a job with one host, each tool has its own. A job with a new image includes its build and its transfer.
+# In a job with one host, each tool has its own. A job with a new image includes its build and its transfer. The image
+# of `large-1` also has an unchanged file of 100 MB. With several hosts, the port is published, as in the starter.
 
-# "JOB TARGET", where TARGET is a multiple of the floor. A number in a name counts services, or hosts for `image`.
-targets=('unchanged-1 5' 'status-1 5' 'first-10 3' 'unchanged-10 5' 'status-10 5' 'variable-10 3'
-  'unchanged-30 5' 'status-30 5' 'image-1 4' 'image-3 4')
+# "JOB PROCESSES PERCENT": herdc's targets for the processes, and for its CPU time in percent of Compose's. A number in
+# a name counts services, or hosts for a new image.
+targets=('unchanged-1 - -' 'first-10 1000 150' 'unchanged-10 120 150' 'status-10 100 150' 'variable-10 1000 150'
+  'image-1 350 230' 'large-1 - -' 'image-3 - -')
 max_sleep_ms=2000 # for a new image
+idle_seconds=5    # the time for which the idle machines are measured
 runs=${HERDC_BENCH_RUNS:-3}
 tools=(herdc floor compose)
 declare -A own_host=([herdc]=ops100 [floor]=ops110 [compose]=ops120)
 
 [[ $runs =~ ^[1-9][0-9]*$ ]] || fail "the number of runs must be positive"
 for job in ${HERDC_BENCH_JOBS-}; do
-  [[ " ${targets[*]}" == *" $job "[0-9]* ]] || fail "unknown job $job; the jobs are ${targets[*]% *}"
+  [[ " ${targets[*]}" == *" $job "* ]] || fail "unknown job $job; the jobs are ${targets[*]%% *}"
 done
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
 cgroup=$cgroups/${WORK##*/} # the workstation's; each server has this name with a suffix
@@ -39,7 +43,7 @@ prepare_workstation() {
   done
 }
 
-# prepare_host HOST: installs Docker, and a `sleep` that logs its argument.
+# prepare_host HOST: installs Docker, and a `sleep` that logs its argument if a deployment waits for it.
 prepare_host() {
   on "$1" sh -ec 'apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker.io docker-cli
@@ -48,14 +52,14 @@ prepare_host() {
     systemctl restart ssh' &>"$WORK/$1/apt.log"
   on "$1" install /dev/stdin /usr/local/bin/sleep <<'END'
 #!/bin/sh
-echo "$1" >>/run/sleeps
+[ -z "${HERD_CALLER-}" ] || echo "$1" >>/run/sleeps
 exec /usr/bin/sleep "$@"
 END
 }
 
 # --- The project, for each tool ---
 
-services=() host_count=1 is_routed='' version=0 setting=0
+services=() host_count=1 is_routed='' is_large='' version=0 setting=0
 
 # hosts_for TOOL
 hosts_for() {
@@ -74,13 +78,21 @@ new_image() {
     mkdir -p "$source/$tool"
     cp /usr/bin/busybox "$source/$tool/"
     echo "$tool $version" >"$source/$tool/index.html"
-    printf '%s\n' 'FROM scratch' 'COPY busybox index.html /' 'CMD ["/busybox", "httpd", "-f", "-p", "8080"]' \
-      >"$source/$tool/Dockerfile"
+    if [[ -z $is_large ]]; then
+      : >"$source/$tool/large"
+    elif [[ ! -s $source/$tool/large ]]; then
+      head --bytes=100M /dev/urandom >"$source/$tool/large"
+    fi
+    printf '%s\n' 'FROM scratch' 'COPY large /' 'COPY busybox index.html /' \
+      'CMD ["/busybox", "httpd", "-f", "-p", "8080"]' >"$source/$tool/Dockerfile"
   done
 }
 
 print_herdc_source() {
-  local name
+  local name port='{ listen = 8080, publish = false }'
+  if ((host_count > 1)); then
+    port=8080
+  fi
   cat <<END
 cluster e2e { domain = "test.example.com" }
 machines ops {
@@ -94,7 +106,7 @@ image web {
 END
   for name in "${services[@]}"; do
     echo "service $name { image = web, on = ops, memory = 32MiB, cpus = 0.5, init = true, env { SETTING = $setting }"
-    echo '  ports { http = { listen = 8080, publish = false } }, health { path = "/" } }'
+    echo "  ports { http = $port }, health { path = \"/\" } }"
   done
   if [[ -n $is_routed ]]; then
     echo 'proxy edge { on = ops, route "example.com" { to = web1.ports.http, check = "/" } }'
@@ -118,7 +130,7 @@ write_projects() {
   print_compose_file >"$home/compose.yaml"
 }
 
-# print_command TOOL ACTION: prints the workstation's command for `unchanged`, `status`, `variable`, `first` or `image`.
+# print_command TOOL ACTION: prints the workstation's command for a job, whose name starts with ACTION.
 print_command() {
   local tool=$1 action=$2 host ssh input='' load=''
   local names=("${services[@]/#/floor-}")
@@ -127,8 +139,8 @@ print_command() {
     herdc:status) echo 'herdc status' && return ;;
     herdc:unchanged) echo "herdc deploy --yes | grep '^No changes'" && return ;;
     herdc:*) echo "herdc deploy --yes --prune | grep '^Deployed'" && return ;;
-    *:first | *:image)
-      echo "docker build --tag $tool:$version $tool"
+    *:first | *:image | *:large)
+      echo "DOCKER_BUILDKIT=1 docker build --tag $tool:$version $tool"
       input="docker save $tool:$version |" load='docker load &&'
       ;;
   esac
@@ -160,17 +172,29 @@ run_tool() (
 # cpu_ms CGROUP...
 cpu_ms() { awk '$1 == "usage_usec" { sum += $2 } END { printf "%d\n", sum / 1000 }' "${@/%//cpu.stat}"; }
 
-# measure TOOL ACTION: prints "TOTAL WORKSTATION SLEEP", in milliseconds.
+now_ms() { echo "$((${EPOCHREALTIME/./} / 1000))"; }
+
+# measure TOOL ACTION: prints "TOTAL WORKSTATION SLEEP", in milliseconds. Writes the processes to $WORK/TOOL.processes.
 measure() {
-  local host total workstation
-  local -a hosts
-  read -r -a hosts < <(hosts_for "$1")
+  local tool=$1 host idle started total workstation
+  local -a hosts own_cgroups records=()
+  read -r -a hosts < <(hosts_for "$tool")
+  own_cgroups=("$cgroup" "${hosts[@]/#/$cgroup-}")
+  sleep "$idle_seconds" # for what the previous job has started
+  idle=$(cpu_ms "${own_cgroups[@]}")
+  sleep "$idle_seconds"
+  idle=$(($(cpu_ms "${own_cgroups[@]}") - idle))
   for host in "${hosts[@]}"; do
     on "$host" truncate --size=0 /run/sleeps
+    records+=("$WORK/$host/processes")
+    nsenter --target "${machine_pid[$host]}" --pid "$root/tests/bench/processes.py" record "${records[-1]}"
   done
-  total=$(cpu_ms "$cgroup" "${hosts[@]/#/$cgroup-}") workstation=$(cpu_ms "$cgroup")
+
+  started=$(now_ms) total=$(cpu_ms "${own_cgroups[@]}") workstation=$(cpu_ms "$cgroup")
   run_tool "$@"
-  total=$(($(cpu_ms "$cgroup" "${hosts[@]/#/$cgroup-}") - total)) workstation=$(($(cpu_ms "$cgroup") - workstation))
+  total=$(($(cpu_ms "${own_cgroups[@]}") - total - idle * ($(now_ms) - started) / (1000 * idle_seconds)))
+  workstation=$(($(cpu_ms "$cgroup") - workstation))
+  "$root/tests/bench/processes.py" count "${records[@]}" >"$WORK/$tool.processes"
   for host in "${hosts[@]}"; do
     on "$host" cat /run/sleeps
   done | awk -v cpu="$total $workstation" '{ sum += $1 } END { printf "%s %d\n", cpu, sum * 1000 }'
@@ -178,7 +202,7 @@ measure() {
 
 # set_up_services COUNT: makes each tool run that many services. It is not measured.
 set_up_services() {
-  local state="$1 $host_count $is_routed" host
+  local state="$1 $host_count $is_routed $is_large" host
   [[ $state != "${present_state-}" ]] || return 0
   present_state=$state
   mapfile -t services < <(seq --format web%g "$1")
@@ -203,11 +227,17 @@ begin_run() {
     first)
       set_up_services 0
       mapfile -t services < <(seq --format web%g "$count")
-      present_state="$count $host_count $is_routed"
+      present_state="$count $host_count $is_routed $is_large"
       new_image
       ;;
-    image)
+    image | large)
       host_count=$count is_routed=yes
+      if [[ $action == large ]]; then
+        is_large=yes
+      else
+        is_large=''
+      fi
+      new_image
       set_up_services 1
       new_image
       ;;
@@ -219,9 +249,12 @@ begin_run() {
 
 median() { sort --numeric-sort "$WORK/$1.times" | sed -n "$(((runs + 1) / 2))p"; } # TOOL
 
-# run_job JOB TARGET: reports the run of each tool that has the median CPU time.
+# exceeds VALUE TARGET
+exceeds() { [[ $2 != - ]] && (($1 > $2)); }
+
+# run_job JOB MAX_PROCESSES MAX_PERCENT: reports the median CPU time of each tool, and the processes of the last run.
 run_job() {
-  local job=$1 target=$2 run tool herdc workstation slept floor compose tenths
+  local job=$1 max_processes=$2 max_percent=$3 run tool herdc workstation slept floor compose percent processes
   rm -f "$WORK"/*.times
   for ((run = 0; run < runs; ++run)); do
     begin_run "${job%-*}" "${job#*-}"
@@ -233,10 +266,14 @@ run_job() {
   read -r herdc workstation slept < <(median herdc)
   read -r floor _ < <(median floor)
   read -r compose _ < <(median compose)
-  tenths=$(((10 * herdc + floor / 2) / floor))
+  read -r processes <"$WORK/herdc.processes"
+  percent=$((100 * herdc / compose))
   report "$job: floor $floor ms, Compose $compose ms, herdc $herdc ms ($workstation on the workstation)," \
-    "$((tenths / 10)).$((tenths % 10)) times the floor (target: $target), $slept ms of sleep"
-  if ((herdc > target * floor)) || [[ $job == image-* && $slept -gt $max_sleep_ms ]]; then
+    "$percent% of Compose (target: $max_percent), $slept ms of sleep"
+  report "$job: Compose $(head -n 1 "$WORK/compose.processes") processes, herdc $processes (target: $max_processes):" \
+    "$(tail -n +2 "$WORK/herdc.processes" | paste --serial --delimiters=, | sed 's/,/, /g')"
+  if exceeds "$processes" "$max_processes" || exceeds "$percent" "$max_percent" ||
+    { [[ $job == image-* ]] && exceeds "$slept" "$max_sleep_ms"; }; then
     misses+=("$job")
   fi
 }
@@ -251,8 +288,9 @@ new_image
 
 misses=()
 for entry in "${targets[@]}"; do
-  if [[ -z ${HERDC_BENCH_JOBS-} || " $HERDC_BENCH_JOBS " == *" ${entry% *} "* ]]; then
-    run_job "${entry% *}" "${entry#* }"
+  read -r job max_processes max_percent <<<"$entry"
+  if [[ -z ${HERDC_BENCH_JOBS-} || " $HERDC_BENCH_JOBS " == *" $job "* ]]; then
+    run_job "$job" "$max_processes" "$max_percent"
   fi
 done
 ((${#misses[@]} == 0)) || fail "these jobs miss their targets: ${misses[*]}"

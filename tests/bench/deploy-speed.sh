@@ -10,19 +10,26 @@ sed -i 's/^ops100,/10.78.0.*,/' "$home/.ssh/known_hosts"
 on ops100 sh -c \
   'echo MaxStartups 200 >/etc/ssh/sshd_config.d/many.conf && systemctl restart ssh && echo keep >/run/action'
 on ops100 install /dev/stdin /usr/local/bin/bash <<'END'
-#!/bin/sh
-case $6 in
-  identify) read -r line <"/run/record.$4"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
-  record) cat "/run/record.$4" || true ;;
-  unlock) [ ! -e "${1%tree/*}record" ] || mv "${1%tree/*}record" "/run/record.$4" ;;
-  probe)
-    read -r action </run/action
-    echo '{"kind": "files", "linked": ["web"]}'
-    echo '{"kind": "setup"}'
-    echo "{\"kind\": \"service\", \"resource\": \"web\", \"action\": \"$action\"," \
-      "\"health\": \"healthy\", \"running\": true}"
-    ;;
-esac
+#!/bin/bash
+answer() { # DIRECTORY DEPLOYMENT IDENTITY HOST TOKEN OPERATION
+  case $6 in
+    identify) read -r line <"/run/record.$4"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
+    record) cat "/run/record.$4" || true ;;
+    unlock) [ ! -e "$1/record" ] || mv "$1/record" "/run/record.$4" ;;
+    probe)
+      read -r action </run/action
+      echo '{"kind": "files", "linked": ["web"]}'
+      echo '{"kind": "setup"}'
+      echo "{\"kind\": \"service\", \"resource\": \"web\", \"action\": \"$action\"," \
+        "\"health\": \"healthy\", \"running\": true}"
+      ;;
+  esac
+}
+while read -r id _ output errors; do
+  mapfile -d '' arguments <"${1%tree/*}$id/arguments"
+  answer "${1%tree/*}$id" "${arguments[@]}" >"$output" 2>"$errors"
+  echo "$id 0"
+done
 END
 
 declare_hosts() { # COUNT

@@ -11,6 +11,7 @@ import pty
 import shutil
 import signal
 import subprocess
+import tarfile
 import termios
 import time
 from pathlib import Path
@@ -88,8 +89,8 @@ class Remote(Case):
         self.write("cluster.herd", CLUSTER.replace("IMAGE", image).replace("REGISTRY", registry) + more)
 
     def run_command(self, *words, code=0, **variables):
-        (self.state / "calls").write_text("")
-        (self.state / "docker.log").write_text("")
+        for record in "sessions", "calls", "docker.log":
+            (self.state / record).write_text("")
         result = self.herdc(*words, **{**self.variables, **variables})
         self.assert_code(result, code)
         return result
@@ -127,9 +128,8 @@ class Remote(Case):
         self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
 
     def assert_only_the_host_script(self, calls):
-        """Checks that each of the three hosts received nothing but machines/deploy.sh and its modules."""
-        self.assertEqual([[name for name in call["files"] if not name.startswith("tree/runtime/")] for call in calls],
-                         [["tree/machines/deploy.sh"]] * 3)
+        """Checks that each of the three hosts received no file besides the shared ones."""
+        self.assertEqual([call["files"] for call in calls], [[]] * 3)
 
     def assert_no_change(self):
         self.assertLessEqual({call["operation"] for call in self.calls()},
@@ -252,15 +252,26 @@ class Arguments(Remote):
         self.assertEqual(len(self.calls()), 3)
         self.assertEqual(list((self.state / "tmp").iterdir()), [])
 
-    def test_host_script_is_sent_once(self):
-        def recipients():
-            return sorted(call["host"] for call in self.calls() if call["has_shared"])
+    def sessions(self):
+        sessions = map(json.loads, (self.state / "sessions").read_text().splitlines())
+        return sorted((session["address"], session["has_received_shared"]) for session in sessions)
 
+    def test_each_host_has_one_session_and_receives_the_runtime_once(self):
         self.deploy()
-        self.assertEqual(recipients(), ["edge1.example.org", "ops1", "ops2"])
-        self.answer("identify", shell='rm "$STATE/shared-10.0.0.1"')  # as a reboot does
-        self.deploy()
-        self.assertEqual(recipients(), ["edge1.example.org", "ops1", "ops1", "ops2"])
+        self.assertEqual(self.sessions(), [("10.0.0.1", True), ("10.0.0.2", True), ("10.0.1.1", True)])
+        with tarfile.open(self.state / "shared-10.0.0.1") as shared:
+            others = [name for name in shared.getnames() if not name.startswith("tree/runtime/")]
+        self.assertEqual(others, ["session.pl", "tree/machines/deploy.sh"])
+
+        (self.state / "shared-10.0.0.1").unlink()  # as a reboot does
+        self.run_command("status")
+        self.assertEqual(self.sessions(), [("10.0.0.1", True), ("10.0.0.2", False), ("10.0.1.1", False)])
+
+    def test_an_operation_whose_session_ends_is_not_repeated(self):
+        self.answer("update", shell='kill "$SESSION"; sleep 1')
+        self.assertIn("the connection was lost", self.deploy(code=1).err)
+        self.assertEqual(self.hosts("update"), ["ops1"])
+        self.assertIn("ops1", self.hosts("unlock"))
 
     def test_several_clusters(self):
         self.write("cluster.herd", "".join(

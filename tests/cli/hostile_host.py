@@ -211,6 +211,11 @@ class Answers(Hostile):
         self.answer("probe", {"kind": "routes", "resource": "site", "notes": [""] * 200_000})
         self.assert_only_ops1_fails("too many entries")
 
+    def test_a_malformed_frame(self):
+        for frame in "junk", "output 1 99999999999", "x" * 100:
+            self.answer("probe", shell=f"echo {frame} >/proc/$SESSION/fd/1")
+            self.assert_only_ops1_fails("malformed")
+
     def test_the_output_is_no_larger_than_the_answer(self):
         strays = [{"kind": "container", "resource": str(number)} for number in range(3000)]
         self.answer("probe", {"kind": "container", "resource": "x" * 600_000}, *strays)

@@ -1,44 +1,107 @@
 #!/usr/bin/python3 -S
 """A fake ssh whose hosts imitate machines/deploy.sh, as docs/reference/host-reports.md describes it, and can misbehave.
 
-Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the
-answer of an operation. A service is up to date if its script has not changed since its last update.
+Each session is appended to $STATE/sessions, and each call to $STATE/calls. A host's state is in
+$STATE/hosts/ADDRESS, where OPERATION.json adds to the answer of an operation. A service is up to date if its script has
+not changed since its last update.
 """
 import hashlib
 import io
 import json
 import os
 import re
-import shlex
+import select
+import signal
 import sys
 import tarfile
 import time
-import zlib
 from pathlib import Path
 
 
-def unpack(data):
-    archive = tarfile.open(fileobj=io.BytesIO(zlib.decompressobj(31).decompress(data)))
-    return {entry.name: archive.extractfile(entry).read() for entry in archive}
-
-
-words = shlex.split(sys.argv[-1])
-host, _, operation, *arguments = words[words.index("tree/machines/deploy.sh") + 3:]
-files = unpack(sys.stdin.buffer.read())
 state = Path(os.environ["STATE"])
 disk = state / "hosts" / sys.argv[-2]
 
-# See compiler/remote/scripts/start.sh.
-kept = state / f"shared-{sys.argv[-2]}"
-has_shared = "shared.tar.gz" in files
-if has_shared:
-    received = state / f"received-{os.getpid()}"
-    received.write_bytes(files.pop("shared.tar.gz"))
-    received.rename(kept)
-elif not kept.exists() or f"digest={hashlib.sha256(kept.read_bytes()).hexdigest()};" not in sys.argv[-1]:
-    sys.exit(75)
-files |= unpack(kept.read_bytes())
 
+# --- The session, as compiler/remote/session.h describes it ---
+
+def send(kind, number, payload=b""):
+    """Several processes can send at once, because a pipe does not split a short write."""
+    os.write(1, f"{kind} {number} {len(payload)}\n".encode() + payload)
+
+
+def receive_shared_files():
+    kept = state / f"shared-{sys.argv[-2]}"
+    size, digest = re.search(r"size=(\d+) digest=(\w+);", sys.argv[-1]).groups()
+    archive = kept.read_bytes() if kept.exists() else b""
+    is_missing = hashlib.sha256(archive).hexdigest() != digest
+    if is_missing:
+        send("missing", 0)
+        archive = sys.stdin.buffer.read(int(size))
+        kept.write_bytes(archive)
+    with open(state / "sessions", "a") as sessions:
+        sessions.write(json.dumps({"address": sys.argv[-2], "has_received_shared": is_missing}) + "\n")
+    with tarfile.open(fileobj=io.BytesIO(archive)) as members:
+        return {entry.name: members.extractfile(entry).read() for entry in members}
+
+
+def relay(number, pid, streams):
+    while streams:
+        for pipe in select.select(list(streams), [], [])[0]:
+            if data := os.read(pipe, 4000):
+                send(streams[pipe], number, data)
+            else:
+                del streams[pipe]
+    send("exit", number, str(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])).encode())
+
+
+def start_command(number):
+    """Returns True in a new process, whose output becomes that of the command."""
+    if os.fork() != 0:
+        return False
+    output, errors = os.pipe(), os.pipe()
+    if (pid := os.fork()) == 0:
+        os.dup2(output[1], 1)
+        os.dup2(errors[1], 2)
+        os.close(output[0])
+        os.close(errors[0])
+        return True
+    try:
+        os.close(output[1])
+        os.close(errors[1])
+        relay(number, pid, {output[0]: "output", errors[0]: "errors"})
+    finally:
+        os._exit(0)
+
+
+def serve():
+    """Returns once for each command, in a process of its own, with its words and its files."""
+    for stream in sys.stdout, sys.stderr:
+        print("a login banner\nherd:started", file=stream, flush=True)
+    paths = receive_shared_files()
+    send("ready", 0)
+    while header := sys.stdin.buffer.readline():
+        kind, number, size = header.decode().split()
+        payload = sys.stdin.buffer.read(int(size))
+        if kind == "ping":
+            send("pong", number)
+        elif kind == "file":
+            path, _, contents = payload.split(b"\0", 2)
+            paths[path.decode()] = contents
+        elif kind == "link":
+            existing, path = payload.decode().split("\0")
+            paths[path] = paths[existing]
+        elif kind == "run" and start_command(number):
+            prefix = f"{number}/"
+            own = {path.removeprefix(prefix): contents for path, contents in paths.items() if path.startswith(prefix)}
+            return payload.decode().split("\0")[:-1], own
+    sys.exit(0)
+
+
+session = os.getpid()
+(_, _, host, _, operation, *arguments), files = serve()
+
+
+# --- The operations ---
 
 def read(name):
     return (disk / name).read_text() if (disk / name).exists() else ""
@@ -74,10 +137,8 @@ with open(state / "calls", "a") as calls:
     secrets = {name.removeprefix("secrets/"): value.hex()
                for name, value in files.items() if name.startswith("secrets/") and value}
     calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
-                            "secrets": secrets, "has_shared": has_shared, "ssh": sys.argv[1:-1]}) + "\n")
+                            "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
 extra = json.loads(read(f"{operation}.json") or "{}")
-for stream in sys.stdout, sys.stderr:
-    print("a login banner\nherd:started", file=stream, flush=True)
 time.sleep(extra.get("seconds", 0))
 match None if "status" in extra else operation:
     case "identify": report("host", record=read("record").partition("\n")[0], revision=read("revision")[3:15])
@@ -96,10 +157,9 @@ match None if "status" in extra else operation:
     case "remove": (disk / "running" / arguments[2]).unlink()
 if "shell" in extra:
     sys.stdout.flush()
-    os.execvp("sh", ["sh", "-c", "trap '[ $? != 0 ] || echo herd:succeeded >&2' EXIT; " + extra["shell"]])
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    os.execvpe("sh", ["sh", "-c", extra["shell"]], {**os.environ, "SESSION": str(session)})
 for line in extra.get("reports", []):
     report(**line)
 sys.stderr.buffer.write(extra.get("log", "").encode())
-if extra.get("status", 0) == 0:
-    sys.stderr.buffer.write(b"herd:succeeded\n")
 sys.exit(extra.get("status", 0))

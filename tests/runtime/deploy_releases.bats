@@ -31,10 +31,13 @@ send_release() {
   refute_called gc
   assert_equal "$(stat --format=%a "$STATE"/{releases,data})" $'750\n750'
   send_release b
+  stub df 'echo 74 26 1 99'
   deploy deliver $B web
-  assert_called gc
+  refute_called gc
   send_release c
+  stub df 'echo 75 25 1 99'
   deploy deliver $C web
+  assert_called gc
   assert_link "$STATE/tree/shop" "$RELEASES/$C"
   assert_link "$RELEASES/previous" "$RELEASES/$B"
   assert_link "$RELEASES/services/web" "$RELEASES/$C"
@@ -111,7 +114,7 @@ check_operation() { # WORDS STATUS CALL
   stub jq
 
   each_row check_operation <<'END'
-    run $B images/gc.sh                | 0 | ran $B images/gc.sh
+    collect_images $B                  | 0 | ran $B images/gc.sh
     run $B slaves/pool/provision.sh -x | 0 | ran $B slaves/pool/provision.sh --json -x
     run_deployed $B web --restart      | 0 | ran $A core/web.sh --json --restart
     run_deployed $B db                 | 2

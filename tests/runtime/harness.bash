@@ -83,7 +83,7 @@ write_file() {
 # and the arguments. SETTINGS is Bash code that may override everything; a function `more` extends `definition`.
 write_service() {
   write_file "$GENERATED/core/$1.sh" '#!/bin/bash' 'set -euo pipefail' \
-    "source \"\${BASH_SOURCE[0]%/*}/../runtime/import.sh\"" \
+    "declare -F import >/dev/null || source \"\${BASH_SOURCE[0]%/*}/../runtime/import.sh\"" \
     'import service/main' \
     'more() { :; }' \
     "definition() { run_command=(docker run --detach --name=$1 --pull=never $2); more; }" \

@@ -110,12 +110,14 @@ keep_status() {
   REPLY=$?
 }
 
+# with_output_in PREFIX COMMAND...
+with_output_in() { without_descriptors "${@:2}" >"$1.reports" 2>"$1.log"; }
+
 # collect COMMAND...: runs a command with its output in files, so that it finishes even if the connection is lost. Sets
 # `captured_reports` and `captured_log`, and returns the command's status.
 collect() {
   local prefix=$capture_directory/output status
-  REPLY=1 # in case a file cannot be created
-  keep_status without_descriptors "$@" >"$prefix.reports" 2>"$prefix.log"
+  keep_status with_output_in "$prefix" "$@"
   status=$REPLY
   read_captured "$prefix"
   return "$status"

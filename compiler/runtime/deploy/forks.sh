@@ -31,7 +31,7 @@ become_script() {
   exit
 }
 
-# is_loaded DIRECTORY SCRIPT_PATH: tests whether this process has the runtime of a directory, and the module of a script.
+# is_loaded DIRECTORY SCRIPT_PATH: tests whether this process has a directory's runtime and a script's module.
 is_loaded() {
   local directory=$1 line
   [[ ($directory -ef $own_release || $directory -ef $work/tree) && -f $2 ]] || return 1

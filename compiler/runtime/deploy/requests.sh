@@ -19,9 +19,10 @@ serve_requests() {
     import service/main job/main
   fi
 
+  set +e # a failure must not end the server, and a condition would turn `set -e` off in the requests too
   while read_request; do
     if is_update_request; then
-      request=$(serve_updates "$handler") || true
+      request=$(serve_updates "$handler")
       [[ -n $request ]] || break
       read_request_arguments
     fi
@@ -29,7 +30,10 @@ serve_requests() {
   done
 }
 
-read_request() { read -r request && read_request_arguments; }
+read_request() {
+  request='' # it has been served
+  read -r request && read_request_arguments
+}
 
 read_request_arguments() { mapfile -d '' request_arguments <"$session_directory/${request%% *}/arguments"; }
 
@@ -53,7 +57,7 @@ serve_updates() {
 answer_request() {
   local handler=$1 id input output errors
   read -r id input output errors <<<"$request"
-  exec <"$input" >"$output" 2>"$errors"
+  exec <"$input" >"$output" 2>"$errors" || exit
   # Scripts whose output is captured reach the caller here. It is a path, so that no daemon inherits the pipe.
   export HERD_PROGRESS=/proc/$BASHPID/fd/2
   keep_status run_request "$handler" "$session_directory/$id"

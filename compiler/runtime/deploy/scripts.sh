@@ -2,8 +2,8 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries common/flush deploy/forks deploy/proxy deploy/releases deploy/session docker/containers docker/flush
-import docker/receive host/inventory host/moved_names host/ownership
+import common/entries common/flush deploy/forks deploy/proxy deploy/releases deploy/session docker/containers
+import docker/flush docker/receive host/inventory host/moved_names host/ownership
 
 # run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
 run_script() {

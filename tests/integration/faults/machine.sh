@@ -18,7 +18,7 @@ echo secret >/etc/token
 engine=''
 reset_host() {
   if [[ -n $engine ]]; then stop "$engine"; fi
-  rm -rf /tmp/hook /tmp/out* /run/docker.sock /run/herd /var/lib/herd /srv/pages* /srv/.pages* /tmp/requests
+  rm -rf /tmp/hook /tmp/out* /run/docker.sock /run/herd /var/{lib,cache}/herd /srv/pages* /srv/.pages* /tmp/requests
   start engine "$fakes/docker_engine.py" --socket /run/docker.sock --log /tmp/requests
   engine=$started
   wait_for 10 "the recording engine" test -S /run/docker.sock
@@ -392,8 +392,12 @@ test_empty_marker() {
 
 test_other_image_store() {
   description="an image store with different IDs accepts the image that was pulled by digest, and pulls it only once"
+  mkdir /tmp/out.saved
+  printf '[{"Config":"blobs/sha256/%064d"}]' 7 >/tmp/out.saved/manifest.json
   inject '[[ $* != "image inspect"*" sha256:"*7 ]] || exit 1
     [[ $1 != pull ]] || { echo "$*" >>/tmp/out.pulled; exit; }
+    [[ $* != "info "*DriverStatus* ]] || { echo io.containerd.snapshotter.v1; exit; }
+    [[ $1 != save ]] || exec tar -c -C /tmp/out.saved manifest.json
     [[ $* != "image inspect"*@sha256:* || -e /tmp/out.pulled ]] || exit 1'
   run_variant recorded web
   assert_status 0

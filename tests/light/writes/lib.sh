@@ -41,15 +41,7 @@ assert_writes_on() {
 # has run, until `resume`. `is_paused` tells when it has run.
 pause_after() {
   cp "$light/ssh.sh" "$home/bin/real-ssh"
-  install /dev/stdin "$home/bin/ssh" <<'END'
-#!/usr/bin/env bash
-real-ssh "$@"
-status=$?
-if [[ -e ~/pattern && ${*: -1} =~ $(<~/pattern) ]] && mv ~/pattern ~/paused; then
-  while [[ -e ~/paused ]]; do sleep 0.1; done
-fi
-exit "$status"
-END
+  install "$light/writes/pausing_ssh.py" "$home/bin/ssh"
   echo "$1" >"$home/pattern"
 }
 is_paused() { [[ -e $home/paused ]]; }
