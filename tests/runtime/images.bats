@@ -248,10 +248,10 @@ END
     '<none> <none> <none> '{running,three,four,unknown} 'mine latest <none> derived' "other <none> $digest derived" \
     "reg/app $tag-0123456789ab "{x,y}' old'
   on_docker 'image ls *' 'echo "$(<"$FAKE/listing")"; exit'
-  on_docker 'image rm *' '[[ $3 != four ]]; exit'
+  fail_docker 'image rm *'
 
   run_script_as 0 images/gc.sh
-  assert_status 1 # one removal has failed
+  assert_status 1 # a removal has failed
   assert_equal "$stdout" "reg/app@$digest: keep (in the current configuration)
 reg/app:$tag: keep (in the current configuration)
 running: keep (used by a container)
@@ -259,7 +259,8 @@ three: keep (needed for a rollback)
 four: remove
 unknown: remove
 reg/app:$tag-0123456789ab: remove"
-  assert_equal "$(calls 'docker image rm *' | cut -d ' ' -f 4)" $'four\nunknown\n'"reg/app:$tag-0123456789ab"
+  assert_called "docker image rm four unknown reg/app:$tag-0123456789ab"
+  assert_equal "$(docker_commands)" 'ls ps container rm '
 
   write_file "$state/owners/test/history" 'test ops1 shop:test:ID'
   write_file "$state/owners/test/services/db"

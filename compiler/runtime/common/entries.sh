@@ -7,13 +7,15 @@ declare -gA comes_after=() # set by the files: the names of the entries that eac
 # source_entries DIRECTORY: sources the files of a directory below the generated one. The manifest decides which, if it
 # is there, because a copy that was updated without deleting anything still has the entries that were removed.
 source_entries() {
-  local directory=$1 manifest=$generated_directory/herd.manifest.json file
+  local directory=$1 manifest=$generated_directory/herd.manifest.json always_listed='"runtime/import.sh"' listing file
   local -a files=()
   if [[ -e $manifest ]]; then
-    grep -qF '"runtime/import.sh"' "$manifest" || die "$could_not_run" "$manifest is damaged"
+    listing=$(exec grep -o -e "$always_listed" -e "\"$directory/[^\"]*\"" "$manifest") || listing=''
+    [[ $listing == *"$always_listed"* ]] || die "$could_not_run" "$manifest is damaged"
     while read -r file; do
+      [[ $file != "$always_listed" ]] || continue
       files+=("$generated_directory/${file//\"/}")
-    done < <(grep -o "\"$directory/[^\"]*\"" "$manifest")
+    done <<<"$listing"
   else
     for file in "$generated_directory/$directory"/*.conf; do
       [[ -e $file ]] || continue
@@ -38,7 +40,8 @@ sort_entries() {
   local -a pending blocked ready
   local text entry name
   ((${#sorted[@]} > 0)) || return 0
-  text=$(printf '%s\n' "${sorted[@]}" | sort -k1,1V) || die "$could_not_run" "cannot sort the $1"
+  printf -v text '%s\n' "${sorted[@]}"
+  text=$(exec sort -k1,1V <<<"${text%$'\n'}") || die "$could_not_run" "cannot sort the $1"
   mapfile -t pending <<<"$text"
   for entry in "${pending[@]}"; do
     is_pending[${entry%% *}]=yes

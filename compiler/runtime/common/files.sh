@@ -23,8 +23,7 @@ replace_file() {
   fi
   remove_abandoned_files "$directory"
 
-  if (umask 077 && "${@:3}" >"$temporary") &&
-    chmod "$permissions" "$temporary" &&
+  if (umask 077 && "${@:3}" >"$temporary" && exec chmod "$permissions" "$temporary") &&
     sync -- "$temporary" &&
     mv -T -- "$temporary" "$file"; then
     sync -- "$directory"
@@ -54,10 +53,14 @@ write_durably() {
 # are padded to the old size and written at once, so a reader never finds the file empty.
 overwrite() {
   local file=$1 text=$2$'\n' size
-  size=$(stat --format=%s -- "$file" 2>/dev/null) || size=0
+  local -a write=(dd "of=$file" bs=16M iflag=fullblock 'conv=notrunc,fsync' status=none)
+  if [[ ! -e $file ]]; then
+    "${write[@]}" <<<"$2"
+    return "$?"
+  fi
+  size=$(exec stat --format=%s -- "$file" 2>/dev/null) || size=0
   size=$((size > 16 << 20 ? 0 : size)) # the container may have made it huge
-  printf '%-*s' "$size" "$text" | dd of="$file" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
-    truncate --size="${#text}" -- "$file"
+  printf '%-*s' "$size" "$text" | "${write[@]}" && truncate --size="${#text}" -- "$file"
 }
 
 # rename_entry FROM TO: works like `mv -T` on one file system. Rust's mv takes a link to a directory for that directory.

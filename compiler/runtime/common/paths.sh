@@ -12,6 +12,13 @@ readonly mounted_names_root=$state_root/mounted-hosts # see host/names.sh
 
 has_systemd() { [[ -d $system_root/run/systemd/system ]]; }
 
+# make_directory PATH: works like `mkdir -p`, but starts no process if the directory exists.
+make_directory() {
+  if [[ ! -d $1 ]]; then
+    mkdir -p -- "$1"
+  fi
+}
+
 # make_state_directory NAME: creates a directory in `state_root` that only root can enter.
 make_state_directory() {
   [[ ! -d $state_root/$1 ]] || return 0

@@ -9,11 +9,16 @@ engine_pid=''                  # the process of dockerd that they describe, if i
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
   local errors status=0
-  errors=$(docker "$@" 2>&1 >/dev/null) || status=$?
-  if [[ -n $errors ]]; then
-    cat -v <<<"$errors" >&2 || true
-  fi
+  errors=$(exec docker "$@" 2>&1 >/dev/null) || status=$?
+  log_docker_errors "$errors"
   return "$status"
+}
+
+# log_docker_errors TEXT: TEXT may be empty.
+log_docker_errors() {
+  if [[ -n $1 ]]; then
+    cat -v <<<"$1" >&2 || true
+  fi
 }
 
 # Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.

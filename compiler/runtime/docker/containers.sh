@@ -27,22 +27,29 @@ declare -gA container=()
 
 readonly guard_targets=/.herd-disks
 
-# Fills the table again. Fails if Docker does not respond, and then returns its error in REPLY.
+# list_containers [--keep-details]: fills the table again. Fails if Docker does not respond, and then returns its error
+# in REPLY. The option keeps the details of each container that still has its name and its state.
 list_containers() {
   local format='{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}'
   local listing id names name state reference label
-  if ! listing=$(timeout 60 docker ps --all --no-trunc --format "$format" 2>&1 </dev/null); then
+  if ! listing=$(exec timeout 60 docker ps --all --no-trunc --format "$format" 2>&1 </dev/null); then
     REPLY=$listing
     return 1
   fi
 
-  container_ids=() container_named=() container=()
+  container_ids=() container_named=()
+  if [[ ${1-} != --keep-details ]]; then
+    container=()
+  fi
   while read -r id names state reference label; do
     [[ $id =~ ^[0-9a-f]{64}$ ]] || continue # a warning of the client
     # A linked container also has its aliases in the list: `other/alias,web`.
     for name in ${names//,/ }; do
       [[ $name == */* ]] || break
     done
+    if [[ ${container[$id.name]-} != "$name" || ${container[$id.state]-} != "$state" ]]; then
+      forget_details "$id"
+    fi
     add_container "$id" "$name" "$state"
     container[$id.reference]=$reference
     container[$id.service_label]=$label
@@ -93,7 +100,7 @@ inspect_containers() {
   ((${#missing[@]} > 0)) || return 0
 
   template=${runtime_files['docker/container.template']}
-  details=$(docker container inspect --format "$template" "${missing[@]}") || status=$?
+  details=$(exec docker container inspect --format "$template" "${missing[@]}") || status=$?
   read_container_details <<<"$details"
   return "$status"
 }

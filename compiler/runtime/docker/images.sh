@@ -16,7 +16,7 @@ declare -gA image_details=()
 inspect_images() {
   local template details field value id='' status=0
   template=${runtime_files['docker/image.template']}
-  details=$(timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
+  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
   if ((status == 124)); then
     die_without_docker
   fi

@@ -8,7 +8,7 @@ declare -gA network_named=() # the ID of each network that has been found
 network_id_of() {
   local name=$1 id
   if [[ -z ${network_named[$name]-} ]]; then
-    id=$(docker network inspect --format '{{.Id}}' "$name" 2>/dev/null) || return 1
+    id=$(exec docker network inspect --format '{{.Id}}' "$name" 2>/dev/null) || return 1
     network_named[$name]=$id
   fi
   REPLY=${network_named[$name]}

@@ -25,7 +25,7 @@ inspect_volumes() {
   done
   ((${#missing[@]} > 0)) || return 0
 
-  details=$(docker volume inspect --format "{{.Name}},{{.Driver}},{{urlquery .Mountpoint}},$device,$options" \
+  details=$(exec docker volume inspect --format "{{.Name}},{{.Driver}},{{urlquery .Mountpoint}},$device,$options" \
     "${missing[@]}" 2>/dev/null) || status=$?
   while IFS=, read -r name driver mountpoint device options; do
     [[ -n $name ]] || continue

@@ -28,7 +28,7 @@ firewall_snapshot_time=0    # the value of SECONDS at that moment
 bridge_of() {
   local name=$1 digest
   if [[ -z ${bridge_names[$name]-} ]]; then
-    digest=$(sha256sum <<<"$name")
+    digest=$(exec sha256sum <<<"$name")
     bridge_names[$name]=br-herd-${digest:0:7}
   fi
   REPLY=${bridge_names[$name]}
@@ -151,7 +151,7 @@ uninstall_firewall_loader() {
 
 # with_network_lock COMMAND...: serializes changes to the firewall and the networks, which all services share.
 with_network_lock() (
-  mkdir -p -- "$run_root" && exec 8>"$run_root/network.lock" && flock --wait 60 8 && "$@"
+  make_directory "$run_root" && exec 8>"$run_root/network.lock" && flock --wait 60 8 && "$@"
 )
 
 # set_rules NAME RULES: loads the rules of a network or a service, and keeps them in NAME.rules. The previous rules stay

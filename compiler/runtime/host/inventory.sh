@@ -7,10 +7,11 @@ declare -gA owner_of=()   # the deployment of each container that has one, by ID
 declare -gA service_of=() # the service of each container of this deployment, by ID
 has_inventory=''
 
-# Lists the containers and sets the variables above. Fails like list_containers.
+# read_inventory [--keep-details]: lists the containers and sets the variables above. Works like list_containers.
+# shellcheck disable=SC2120 # other modules pass the option
 read_inventory() {
   has_inventory=''
-  list_containers || return 1
+  list_containers "$@" || return 1
   assign_owners
   has_inventory=yes
 }
@@ -19,9 +20,10 @@ read_inventory() {
 forget_inventory() { has_inventory=''; }
 
 # Like read_inventory, but exits if it fails.
+# shellcheck disable=SC2120 # other modules pass the option
 require_inventory() {
   require_docker_client
-  read_inventory || die_without_docker "$REPLY"
+  read_inventory "$@" || die_without_docker "$REPLY"
 }
 
 # Like require_inventory, for a caller that changes nothing and can therefore use an earlier list.

@@ -49,7 +49,7 @@ destination() {
 mac_prefix_of() {
   local name=$1 digest
   if [[ -z ${mac_prefixes[$name]-} ]]; then
-    digest=$(sha256sum <<<"$first_name $name")
+    digest=$(exec sha256sum <<<"$first_name $name")
     printf -v REPLY %02x "$((0x${digest:0:2} & 0xfc | 2))"
     mac_prefixes[$name]=$REPLY:${digest:2:2}:${digest:4:2}:${digest:6:2}
   fi

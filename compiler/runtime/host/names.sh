@@ -21,7 +21,8 @@ with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(<"$system_hosts_f
 # is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
 is_names_copy_intact() {
   local sizes
-  sizes=$(stat --format=%s -- "$names_root/$1" "$mounted_names_root/$1" 2>/dev/null) || return 1
+  [[ -e $names_root/$1 ]] || return 1
+  sizes=$(exec stat --format=%s -- "$names_root/$1" "$mounted_names_root/$1" 2>/dev/null) || return 1
   ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
 }
 
@@ -32,9 +33,11 @@ set_names() {
     added=$(head --bytes=16M -- "$mounted_names_root/$1" | tr -d '\0' |
       grep -avxF -f "$file" -f <(printf '%s\n' "$text")) || true
   fi
-  write_names_copy "$1" "$text${added:+$'\n'}$added" &&
-    install -d -m 0755 -- "$names_root" &&
-    (umask 022 && overwrite "$file" "$text")
+  write_names_copy "$1" "$text${added:+$'\n'}$added" || return 1
+  if [[ ! -d $names_root ]]; then
+    install -d -m 0755 -- "$names_root" || return 1
+  fi
+  (umask 022 && overwrite "$file" "$text")
 }
 
 # write_names_copy SERVICE TEXT

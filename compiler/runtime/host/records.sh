@@ -59,6 +59,6 @@ has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; }
 
 # Takes the lock of the records, until the calling subshell exits.
 lock_records() {
-  { mkdir -p -- "$run_root" && exec 7>"$run_root/owners.lock" && flock --wait 120 7; } ||
+  { make_directory "$run_root" && exec 7>"$run_root/owners.lock" && flock --wait 120 7; } ||
     die "$could_not_run" "cannot lock $run_root/owners.lock"
 }

@@ -40,12 +40,13 @@ write_log() (
   local id=$1 directory=$2 status=0
   local temporary=$directory/.new
   umask 077
-  make_state_directory logs && mkdir -p -- "$directory" || return 1
+  make_state_directory logs && make_directory "$directory" || return 1
   if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
     status=1
     : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
-  mv -T -- "$temporary" "$directory/$(print_log_time "$id")-$id" && return "$status"
+  log_time_of "$id"
+  mv -T -- "$temporary" "$directory/$REPLY-$id" && return "$status"
 )
 
 # print_log_to_keep ID: prints the last lines of a log, or the reason why it cannot be read.
@@ -53,14 +54,15 @@ print_log_to_keep() {
   docker_within "$max_log_seconds" logs --timestamps --tail="$max_log_lines" "$1" 2>&1 </dev/null || true
 }
 
-# print_log_time ID: prints the time that orders a log among the others. A surge container is removed after the one that
-# it has stood in for, which must still count as the previous one.
-print_log_time() {
-  local id=$1 time=now
+# log_time_of ID: returns in REPLY the time that orders a log among the others. A surge container is removed after the
+# one that it has stood in for, which must still count as the previous one.
+log_time_of() {
+  local id=$1 now=$EPOCHREALTIME
   if [[ ${container[$id.name]} == *.surge ]] && inspect_containers "$id"; then
-    time=${container[$id.created]}
+    REPLY=$(date --utc --date="${container[$id.created]}" +%Y%m%dT%H%M%S.%NZ)
+  else
+    TZ=UTC printf -v REPLY '%(%Y%m%dT%H%M%S)T.%s000Z' "${now%.*}" "${now#*.}"
   fi
-  date --utc --date="$time" +%Y%m%dT%H%M%S.%NZ
 }
 
 # delete_old_logs DIRECTORY: keeps the newest logs in the directory. Also deletes those of any service that has left

@@ -7,6 +7,10 @@ declare -gA reason_to_keep=() # by the ID of the image; a later reason replaces 
 declare -gA has_run_here=()   # the images that a service on this host has run, by ID
 neighbor_records=()           # the record directories of the other deployments on this host
 
+# The results of list_built_images.
+built_images=''          # a line "REPOSITORY TAG DIGEST ID" for each name of each image
+declare -gA built_ids=() # the ID of each image, by itself and by NAME:TAG without the registry
+
 gc_usage() {
   cat <<END
 Usage: $script_name [--dry-run]
@@ -36,15 +40,28 @@ gc_main() {
       *) die "$could_not_run" "unknown option $word; see --help" ;;
     esac
   done
-  require_docker
+  require_docker_client
   ((EUID == 0)) ||
     die "$could_not_run" "run this script as root: it reads the rollback images of services from /var/lib/herd"
 
+  list_built_images
   find_neighbors
   keep_images_of_services
   keep_configured_images
   keep_images_of_containers
   remove_unused_images "$is_dry_run"
+}
+
+# Lists the candidates before their users, so that an image which arrives in between is no candidate.
+list_built_images() {
+  local repository tag id
+  built_images=$(exec timeout 60 docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
+    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}' </dev/null) || die_without_docker "cannot list the images"
+  while read -r repository tag _ id; do
+    [[ -n $id ]] || continue
+    built_ids[$id]=$id
+    built_ids["${repository##*/}:$tag"]+=" $id" # several registries may have this name
+  done <<<"$built_images"
 }
 
 find_neighbors() {
@@ -62,7 +79,7 @@ keep_images_of_services() {
   local -a ids
   for file in "$state_root"/state/*.images; do
     [[ -e $file ]] || continue
-    text=$(cat -- "$file") || die "$could_not_run" "cannot read $file; run this script as root"
+    { [[ -f $file && -r $file ]] && text=$(<"$file"); } || die "$could_not_run" "cannot read $file"
     read -r -d '' -a ids <<<"$text" || true # there is no delimiter to find
     for id in "${ids[@]}"; do
       has_run_here[$id]=yes
@@ -80,21 +97,25 @@ keep_images_of_services() {
 
 # Keeps the builds that herd.lock records, and those that it may be about to record.
 keep_configured_images() {
-  local key name
+  local key name id
   local -A is_recorded=()
   for key in "${!recorded[@]}"; do
     is_recorded[${key%@*}]=yes
-    if find_local_image "${recorded[$key]%%,*}"; then
+    id=${recorded[$key]%%,*}
+    if [[ -n ${built_ids[$id]-} ]]; then
+      keep_images "in the current configuration" "$id"
+    elif find_by_configuration "$id"; then
       keep_images "in the current configuration" "$REPLY"
     fi
   done
 
   for name in "${image_names[@]}"; do
-    image_id_of "${reference_of[$name]}" || continue
-    # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
-    if [[ -z ${is_recorded[$name]-} || -z ${has_run_here[$REPLY]-} ]]; then
-      keep_images "in the current configuration" "$REPLY"
-    fi
+    for id in ${built_ids[${reference_of[$name]##*/}]-}; do
+      # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
+      if [[ -z ${is_recorded[$name]-} || -z ${has_run_here[$id]-} ]]; then
+        keep_images "in the current configuration" "$id"
+      fi
+    done
   done
 }
 
@@ -118,11 +139,9 @@ keep_images() {
 
 # remove_unused_images IS_DRY_RUN: fails if an image could not be removed.
 remove_unused_images() {
-  local is_dry_run=$1 listing repository tag digest id name status=$converged
+  local is_dry_run=$1 repository tag digest id name
   local -A is_seen=()
-  listing=$(docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
-    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}') || die "$could_not_run" "failed to list images"
-
+  local -a unused=()
   while read -r repository tag digest id; do
     removable_name "$repository" "$tag" "$digest" "$id" || continue
     name=$REPLY
@@ -136,12 +155,12 @@ remove_unused_images() {
       print_line "$name: keep (may belong to another deployment)"
     else
       print_line "$name: remove"
-      if [[ -z $is_dry_run ]] && ! docker_quiet image rm "$name"; then
-        status=$failed
-      fi
+      unused+=("$name")
     fi
-  done <<<"$listing"
-  return "$status"
+  done <<<"$built_images"
+
+  [[ -z $is_dry_run && ${#unused[@]} != 0 ]] || return 0
+  docker_quiet image rm "${unused[@]}" || return "$failed" # it continues after an error
 }
 
 # removable_name REPOSITORY TAG DIGEST ID: returns in REPLY the name by which to remove an image. Fails for an image

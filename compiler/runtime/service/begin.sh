@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host docker/client docker/containers host/facts host/ownership service/contents
+import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
-import service/damage
+import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -43,10 +43,29 @@ lock_and_inspect() {
   if find_damaged_copy; then
     die_of_damaged_copy "$REPLY"
   fi
-  read_service_containers
+  require_inventory --keep-details
+  find_service_containers
+  forget_unreliable_details
   # One call serves all later questions. Whatever fails here is asked for again when it is needed.
   running_strangers strangers
   inspect_containers "${id_of[@]}" "${strangers[@]}" 2>/dev/null || true
+}
+
+# Forgets what was inspected before the lock was taken, because the health, the limits and the networks may have changed.
+# They do not matter for the only container of a service, if its definition is outdated.
+forget_unreliable_details() {
+  local id outdated=''
+  if [[ -z $job && ${#id_of[@]} == 1 ]] && exists "$service" && is_managed "${id_of[$service]}"; then
+    id=${id_of[$service]}
+    if [[ ${container[$id.label.org.herdc.digest]-} != "$desired_digest" ]]; then
+      outdated=$id
+    fi
+  fi
+  for id in "${container_ids[@]}"; do
+    if [[ $id != "$outdated" ]]; then
+      forget_details "$id"
+    fi
+  done
 }
 
 # Begins a run that changes a service. After this, its volumes exist and are safe to use.

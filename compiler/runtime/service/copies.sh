@@ -25,9 +25,13 @@ remove_copies() {
   local kind
   local -a directories=()
   for kind in "${all_kinds[@]}"; do
-    directories+=("$state_root/$kind/${service:?}$1")
+    if [[ -e $state_root/$kind/$service$1 ]]; then
+      directories+=("$state_root/$kind/${service:?}$1")
+    fi
   done
-  rm -rf -- "${directories[@]}"
+  if ((${#directories[@]} > 0)); then
+    rm -rf -- "${directories[@]}"
+  fi
 }
 
 # --- Staging ---
@@ -164,6 +168,26 @@ validate_inputs() {
   fi
 }
 
+# keeps_mounted_files: tests whether the staged files that containers mount equal the installed ones, in their contents,
+# types, owners and modes.
+keeps_mounted_files() {
+  local kind copies listing unpaired
+  for kind in config secrets; do
+    copies=$state_root/$kind/$service
+    has_inputs && [[ -d $copies.next ]] || continue
+    listing=$(find "$copies" "$copies.next" -printf '%y %U %G %m %P\n') || return 1
+    unpaired=$(sort <<<"$listing" | uniq --unique) || return 1
+    [[ -z $unpaired ]] && diff --recursive --brief -- "$copies" "$copies.next" &>/dev/null || return 1
+  done
+}
+
+# Makes install_inputs leave those files alone, which a running container may have open.
+unstage_mounted_files() {
+  if has_inputs; then
+    rm -rf -- "$state_root"/{config,secrets}/"${service:?}.next"
+  fi
+}
+
 # --- Installing, committing and restoring ---
 
 # Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
@@ -172,6 +196,7 @@ install_inputs() {
   has_inputs || return 0
   for kind in $(used_kinds); do
     copies=$state_root/$kind/$service
+    [[ -d $copies.next ]] || continue # see unstage_mounted_files
     if [[ ! -d $copies.prev ]]; then
       rm -rf -- "$copies.aside"
       cp -a -- "$copies" "$copies.aside"

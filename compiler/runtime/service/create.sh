@@ -12,7 +12,8 @@ create_container() {
   bookkeeping_labels added
   guard_flags added
   if [[ $name == "$service.surge" ]]; then
-    identity_flags added surge
+    next_surge_number
+    identity_flags added surge "$REPLY"
   else
     identity_flags added own
   fi
@@ -30,6 +31,16 @@ create_container() {
   record_containers "$id"
   assign_owners
   connect_further_networks "$name" "$@"
+}
+
+# Returns 1 or 2 in REPLY. The service's inspected container may have been a surge container, and has then kept the other
+# number in its MAC address and in its label org.herdc.surge.
+next_surge_number() {
+  local id=${id_of[$service]-}
+  REPLY=1
+  if [[ ${container[$id.label.org.herdc.surge]-} == 1 ]]; then
+    REPLY=2
+  fi
 }
 
 # bookkeeping_labels ARRAY_NAME: fills an array with the flags by which later runs recognize a container.
@@ -91,7 +102,7 @@ start_container() {
   if [[ $name == "$service" ]]; then # a surge container shares the file with a running one
     reset_names_copy
   fi
-  if output=$(docker start "$name" 2>&1 >/dev/null); then
+  if output=$(exec docker start "$name" 2>&1 >/dev/null); then
     announce_container "${container_named[$name]:-$name}"
     return 0
   fi

@@ -86,7 +86,7 @@ find_definition_changes() {
   fi
   has_identity "$id" || find_network_drift "$id"
   find_limit_changes "$id"
-  find_client_change "$(restrictions)" || true
+  find_client_change "$(print_service_rules)" || true
   find_input_changes || true
 }
 

@@ -19,7 +19,7 @@ describe_definition() {
 
   # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
   without_updatable_flags "$desired_description"
-  digest=$(sha256sum <<<"herd-create-2"$'\n'"$REPLY")
+  digest=$(exec sha256sum <<<"herd-create-2"$'\n'"$REPLY")
   desired_digest=sha256:${digest%% *}
   printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
 }

@@ -6,16 +6,17 @@ import host/ownership service/changes service/definition service/settings
 
 # --- Containers ---
 
-# identity_flags ARRAY_NAME own|surge|temporary: appends the flags that give a container a MAC address of the service on
-# each of its networks. Containers that can run at the same time need different ones.
+# identity_flags ARRAY_NAME own|surge|temporary [NUMBER]: appends the flags that give a container a MAC address of the
+# service on each of its networks. Containers that can run at the same time need different ones. NUMBER is the result of
+# next_surge_number.
 identity_flags() {
   local -n identified=$1
   local number mac i flag option aliases=''
   [[ -n $is_isolated ]] || return 0
   case $2 in
     own) number=0 ;;
-    surge) number=1 ;;
-    temporary) number=$((RANDOM + 2)) ;;
+    surge) number=$3 ;;
+    temporary) number=$((RANDOM + 3)) ;;
   esac
   mac_prefix_of "$service"
   printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
@@ -79,10 +80,11 @@ announce_container() {
 
 # --- Rules ---
 
-print_service_access() {
+# Returns in REPLY the rules for the connections that the service may open.
+find_service_access() {
+  REPLY=''
   [[ -n $is_isolated ]] || return 0
-  load_isolation
-  print_access_rules "$service"
+  REPLY=$(load_isolation && print_access_rules "$service")
 }
 
 # Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
@@ -92,7 +94,8 @@ prepare_access() {
   if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
     exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
   fi
-  rules=$(print_service_access) || return
+  find_service_access || return
+  rules=$REPLY
   if [[ -n $rules || -e $firewall_directory/$name.rules ]]; then
     with_network_lock set_rules "$name" "$rules"
   fi
@@ -127,7 +130,7 @@ has_current_access() {
   local -a files
   stale_access_files files
   ((${#files[@]} == 0)) || return 1
-  has_contents "$firewall_directory/$first_name.$service.access.rules" "$(print_service_access)"
+  find_service_access && has_contents "$firewall_directory/$first_name.$service.access.rules" "$REPLY"
 }
 
 # Adds to `changes` whether they differ.

@@ -8,7 +8,7 @@ service_lock='' # its file descriptor
 lock_service() {
   lock_file_of "$service"
   local file=$REPLY
-  mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
+  make_directory "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
   exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
   flock --wait "${options[wait]}" "$service_lock" ||
     die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \

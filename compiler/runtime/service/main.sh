@@ -105,6 +105,6 @@ run_service_command() {
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
   esac
   case $mode in
-    end_surge | receive | stop | break_lock) flush_host ;;
+    receive | stop | break_lock) flush_host ;;
   esac
 }

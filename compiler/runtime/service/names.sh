@@ -56,11 +56,16 @@ write_names_file() {
   fi
 }
 
+# Tests whether a container has changed its /etc/hosts.
+has_added_names() {
+  local file=$names_root/$service
+  [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$mounted_names_root/$service"
+}
+
 # Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
 reset_names_copy() {
-  local file=$names_root/$service
-  if [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$mounted_names_root/$service"; then
-    write_names_copy "$service" "$(<"$file")" || log_error "cannot write to $mounted_names_root"
+  if has_added_names; then
+    write_names_copy "$service" "$(<"$names_root/$service")" || log_error "cannot write to $mounted_names_root"
   fi
 }
 

@@ -164,6 +164,9 @@ find_network_drift() {
 find_client_change() {
   local present desired
   rules_file_of "$service"
+  if [[ ! -e $REPLY.old ]] && has_contents "$REPLY" "$1"; then
+    return 1
+  fi
   present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
   desired=$(describe_rules "$1")
   [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"

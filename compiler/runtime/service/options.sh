@@ -4,7 +4,7 @@
 # These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
 #
 #   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
-#   --keep-surge         Do not remove that container after the update.
+#   --keep-surge         Promote that container if possible, and otherwise do not remove it after the update.
 #   --end-surge          Only remove that container; with --kill, without an orderly stop.
 #   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
 #   --trial=brief        Do the same unless it becomes healthy within 10 seconds.

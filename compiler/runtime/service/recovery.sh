@@ -8,12 +8,20 @@
 #             new     old         Remove the new one, and restore the old one.
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
+#
+# A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
 import common/messages docker/containers docker/flush host/removal
 import service/completion service/containers service/decision service/gate service/inputs service/limits
-import service/options service/phase service/rollback service/settings
+import service/options service/phase service/rollback service/settings service/surge
 
 # Tests whether `recover` has anything to do.
-was_interrupted() { exists "$service.next" || exists "$service.prev" || is_adoption_unfinished; }
+was_interrupted() {
+  exists "$service.next" || exists "$service.prev" || is_adoption_unfinished || was_stopped_for_promotion
+}
+
+was_stopped_for_promotion() {
+  exists "$service" && ! exists "$service.prev" && has_promotable_surge && was_stopped_for_replacement
+}
 
 # Leaves either one container, or a new one on trial with `phase` set accordingly.
 recover() {
@@ -30,6 +38,8 @@ recover() {
 
   if exists "$service.next"; then
     recover_unstarted
+  elif was_stopped_for_promotion; then
+    try_restore_previous recovery
   fi
   if exists "$service.prev"; then
     recover_replacement

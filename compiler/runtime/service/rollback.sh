@@ -2,7 +2,7 @@
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
 import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
 import service/containers service/copies service/create service/gate service/health service/inputs service/limits
-import service/options service/phase service/reload service/settings
+import service/options service/phase service/reload service/settings service/surge
 
 # abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
 abort() {
@@ -84,7 +84,7 @@ roll_back_replacement() {
   if exists "$service.prev"; then
     if exists "$service"; then
       new_id=${id_of[$service]}
-      set_aside_failed
+      demote "$new_id" || set_aside_failed
     fi
     rename_container "$service.prev" "$service"
   fi

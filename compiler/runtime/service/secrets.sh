@@ -3,7 +3,8 @@
 #
 # A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
 # variable, as at boot, the copy that an earlier run installed is used. copies.sh installs those.
-import common/lists common/messages common/paths common/templates docker/containers service/definition service/settings
+import common/lists common/messages common/paths common/templates docker/client docker/containers
+import service/definition service/settings
 
 # The results of read_secret_values.
 declare -gA secret_values=() # the variables that are or contain secrets
@@ -108,7 +109,7 @@ is_client_variable() {
 # not appear in its arguments, so they are passed in an environment file on a pipe. That format has no escapes, so a
 # value with several lines goes through the client's own environment instead.
 create_with_secrets() (
-  local variable
+  local variable errors status=0
   local -a lines=() exported=()
   for variable in "${!secret_values[@]}"; do
     if fits_env_file "${secret_values[$variable]}"; then
@@ -122,10 +123,15 @@ create_with_secrets() (
     exec 3< <(printf '%s\n' "${lines[@]}")
     set -- --env-file=/dev/fd/3 "$@"
   fi
-  if ((${#exported[@]} > 0)); then
-    export "${exported[@]}" || exit
-  fi
-  { docker create "$@" 2>&1 >&4 | { cat -v >&2 || true; }; } 4>&1
+  exec 4>&1
+  errors=$(
+    if ((${#exported[@]} > 0)); then
+      export "${exported[@]}" || exit
+    fi
+    exec docker create "$@" 2>&1 >&4
+  ) || status=$?
+  log_docker_errors "$errors"
+  return "$status"
 )
 
 # has_secret_values ID: tests whether an inspected container has the present value of each secret in a variable or an

@@ -4,14 +4,19 @@
 # Two containers can share neither a name nor a published port. The new version therefore starts as SERVICE.surge, with
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
-import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create
-import service/decision service/definition service/health service/lock service/names service/network service/options
-import service/settings
+#
+# If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
+# while it runs, so the new version starts only once.
+import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
+import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
+import service/copies service/create service/decision service/definition service/description service/health
+import service/lock service/names service/network service/options service/phase service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
 surge_ports=() # "PORT CONTAINER_PORT SURGE_PORT" for each published TCP port
+
+promoted_id='' # the surge container that this run promotes, if any
 
 # Implements --surge. It does nothing unless a running container is about to stop, and has no data.
 start_surge() {
@@ -36,6 +41,13 @@ prepare_surge() {
   write_names keep
   prepare_network
   stage_inputs
+  if [[ ${options[mode]} == surge && $action == replace ]] && ! has_exclusive_flag && keeps_mounted_files; then
+    remove_copies .next
+    next_surge_number
+    surge_flags=("${plain_flags[@]}" "--label=org.herdc.surge=$REPLY")
+    return 0
+  fi
+
   for kind in $(used_kinds); do
     mv -T -- "$state_root/$kind/$service".{next,surge}
   done
@@ -44,6 +56,15 @@ prepare_surge() {
     with_network_lock set_rules "$first_name.$service.surge" "$(print_surge_rules)" ||
       die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   fi
+}
+
+# Tests for a flag that only one container may have at a time. Docker cannot add it to a running one.
+has_exclusive_flag() {
+  local flag
+  for flag in "${flags[@]}"; do
+    [[ ! $flag =~ ^--(publish|mac-address|network-alias)= ]] || return 0
+  done
+  return 1
 }
 
 # Starts the surge container and waits until it is healthy. Otherwise removes it, and fails.
@@ -147,5 +168,34 @@ remove_surge_after_failure() {
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge ${options[kill]:+kill}
+  if exists "$service.surge"; then
+    remove_surge ${options[kill]:+kill}
+    flush_host
+  else
+    remove_surge # an interrupted run may have left its files
+  fi
+}
+
+# --- Promoting ---
+
+# Tests whether the service has a surge container that was created to be promoted.
+has_promotable_surge() { exists "$service.surge" && inspect_role "$service.surge" && own_label "$REPLY" surge; }
+
+# Sets `promoted_id` if the caller's surge container is what a replacement would create. The inputs must be staged.
+choose_promotion() {
+  local id=${id_of[$service.surge]-}
+  [[ -n ${options[keep_surge]} ]] && ! has_two_containers && has_promotable_surge && is_running "$id" || return 0
+  [[ ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]] || return 0 # this covers the limits
+  needs_no_replacement "$id" && ! is_restart_pending "$id" && keeps_mounted_files || return 0
+  # Both containers have the same /etc/hosts, and only a start removes the lines that the previous one has added.
+  ! has_added_names || return 0
+  promoted_id=$id
+  unstage_mounted_files
+}
+
+# demote ID: makes the container that this run has promoted the surge container again. It keeps running, because the
+# proxies have no other server until the previous container is back. Fails for any other container.
+demote() {
+  [[ $1 == "$promoted_id" ]] && change_container update --restart=no "$service" || return 1
+  rename_container "$service" "$service.surge"
 }

@@ -117,12 +117,24 @@ restart() {
 # replace ID: the new container is created first, so an invalid definition causes no downtime. The inactive container
 # always has the restart policy `no`, so a reboot cannot start both.
 replace() {
-  create_next "$1"
+  choose_promotion
+  if [[ -n $promoted_id ]]; then
+    flush_host
+    enter_gate "$1" || exit "$waiting"
+  else
+    create_next "$1"
+  fi
+
   begin_phase replacing
   stop_previous
   install_inputs
   rename_container "$service" "$service.prev" || abort "failed to rename $service"
-  start_next
+  if [[ -n $promoted_id ]]; then
+    reset_names_copy
+    give_name "$service.surge"
+  else
+    start_next
+  fi
 }
 
 # adopt ID: like `replace`, for an unmanaged container. That is kept afterwards.
@@ -159,9 +171,14 @@ stop_previous() {
   change_container stop "$service" || abort "failed to stop $service"
 }
 
-start_next() {
-  rename_container "$service.next" "$service" || abort "failed to rename $service.next"
+# give_name ROLE: gives a new container the service's name, and then its restart policy.
+give_name() {
+  rename_container "$1" "$service" || abort "failed to rename $1"
   change_container update --restart="${flag_value[restart]}" "$service" || abort "failed to update the new container"
+}
+
+start_next() {
+  give_name "$service.next"
   start_container "$service" || abort "failed to start the new container"
 }
 
@@ -193,7 +210,9 @@ confirm_action() {
     add:* | restart:* | replace:* | adopt:*) treatment=started ;;
     keep:unchanged: | keep:unchanged:brief) treatment=untouched ;;
   esac
-  if [[ ${options[trial]} != start ]]; then
+  if [[ ${options[trial]} != start && -n $promoted_id ]]; then
+    await_health "$service" untouched || status=$? # it has settled as the surge container
+  elif [[ ${options[trial]} != start ]]; then
     await_health "$service" "$treatment" || status=$?
   fi
   if stays_on_trial "$status"; then

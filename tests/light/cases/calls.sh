@@ -1,4 +1,4 @@
-# Counts the calls of Docker in a pull, a probe and a replacement.
+# Counts the calls of Docker in a pull, a probe and a replacement, also behind a proxy.
 require docker-registry
 start_light_hosts ops100
 echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" \
@@ -84,3 +84,41 @@ for name in plain http shell; do
   assert_equal "the page" v2 "$(on ops100 docker exec "$name" cat /www/index.html)"
   report "a replacement of $name makes $made calls"
 done
+
+log "behind a proxy, each new container starts once, and no request fails"
+declare_proxy_image
+declare_in_project <<'END'
+secret token { command = ["echo", "hunter2"] }
+
+service routed from small {
+  on      = ops
+  secrets = [token]
+  env { VERSION = "r1" }
+  ports { http = { listen = 8080, publish = false } }
+  health { path = "/", start_period = 1s, interval = 1s }
+}
+
+proxy www {
+  on    = ops
+  image = proxy-image
+  route "*" { to = routed.ports.http, check = "/", interval = 1s }
+}
+END
+deploy
+start requests nsenter --net="$switch" bash -c \
+  "while :; do curl -s -o /dev/null -w '%{http_code}\n' http://$network.100/; sleep 0.1; done"
+requester=$started
+for version in 2 3; do # the second update replaces a container that was promoted
+  change cluster.herd "\"r$((version - 1))\"" "\"r$version\""
+  : >"$calls"
+  deploy --only routed
+  assert_calls "the update" 1 '(container )?create'
+  assert_calls "the update" 1 '(container )?start'
+  assert_equal "the page" "r$version" "$(at_switch curl -s "http://$network.100/")"
+done
+stop "$requester"
+assert_equal "the statuses of the requests" 200 "$(sort -u "$WORK/requests.log")"
+on ops100 docker restart routed >/dev/null
+assert_equal "the secret after a restart" hunter2 "$(on ops100 docker exec routed cat /run/secrets/token)"
+deploy
+assert_matches '^No changes\.'
