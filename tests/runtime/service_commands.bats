@@ -122,7 +122,9 @@ END
 }
 
 @test "the host sends the requests of an HTTP check" {
-  stub timeout 'if [[ $* != */send_request* ]]; then "${@:2}"; elif ((SECONDS < 2)); then echo refused && false; fi'
+  stub timeout '[[ $* == */send_request* ]] || { "${@:2}"; return; }
+    echo >>"$FAKE/requests"
+    (($(wc -l <"$FAKE/requests") > 2)) || { echo refused; false; }'
   deploy "--restart=always --network=host '--label=org.herdc.check=HTTP 80 500 0 2 example.com /up' web:1"
   assert_called 'timeout 500e-3 bash * HTTP 10.0.0.1 80 example.com /up'
 

@@ -47,7 +47,7 @@ check_health() {
     if ((attempt > 1)); then
       sleep 1
     fi
-    if check_output=$(timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
+    if check_output=$(exec timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
       service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
       health=healthy
       return 0
