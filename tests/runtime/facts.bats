@@ -42,7 +42,7 @@ check_change() { # CHANGE STATUS MESSAGE
 
 @test "no guard decides on a fact from before its lock" {
   each_row check_change <<'END'
-    docker run --detach --name=other --mount=type=volume,source=rows,target=/x web:1 | 2 | container other writes to rows
+    docker run --detach --name=other --mount=type=volume,source=rows,target=/x web:1 | 2 | other writes to rows
     docker rm --force web; docker run --detach --name=web web:1 | 2 | container web is not managed
     docker volume rm rows                                       | 2 | which no longer exists
     docker fake set web state=paused                            | 2 | container web is paused

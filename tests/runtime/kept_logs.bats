@@ -63,7 +63,8 @@ END
   name_logs
   write_service web '--restart=always --env=FAKE=exit-1 checked:1'
   web
-  write_service web '--restart=always --network-alias=www web:2' # with an alias, it is not promoted
+  # With an alias, the surge container is not promoted.
+  write_service web '--restart=always --network-alias=www web:2'
   on_docker --after 'create *' 'put "$id.created" "$(date --utc +%FT%T.%NZ)"' # the fake's own fractions are counters
   web --surge
   web --keep-surge

@@ -51,7 +51,7 @@ lock_and_inspect() {
   inspect_containers "${id_of[@]}" "${strangers[@]}" 2>/dev/null || true
 }
 
-# Forgets what was inspected before the lock was taken, because the health, the limits and the networks may have changed.
+# Forgets the inspections from before the lock, because the health, the limits and the networks may have changed.
 # They do not matter for the only container of a service, if its definition is outdated.
 forget_unreliable_details() {
   local id outdated=''

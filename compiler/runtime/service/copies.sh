@@ -172,9 +172,10 @@ validate_inputs() {
 # types, owners and modes.
 keeps_mounted_files() {
   local kind copies listing unpaired
+  has_inputs || return 0
   for kind in config secrets; do
     copies=$state_root/$kind/$service
-    has_inputs && [[ -d $copies.next ]] || continue
+    [[ -d $copies.next ]] || continue
     listing=$(find "$copies" "$copies.next" -printf '%y %U %G %m %P\n') || return 1
     unpaired=$(sort <<<"$listing" | uniq --unique) || return 1
     [[ -z $unpaired ]] && diff --recursive --brief -- "$copies" "$copies.next" &>/dev/null || return 1

@@ -33,7 +33,7 @@ create_container() {
   connect_further_networks "$name" "$@"
 }
 
-# Returns 1 or 2 in REPLY. The service's inspected container may have been a surge container, and has then kept the other
+# Returns 1 or 2 in REPLY. If the service's inspected container has been a surge container, it still has the other
 # number in its MAC address and in its label org.herdc.surge.
 next_surge_number() {
   local id=${id_of[$service]-}
