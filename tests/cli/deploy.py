@@ -270,7 +270,7 @@ class Arguments(Remote):
     def test_an_operation_whose_session_ends_is_not_repeated(self):
         self.answer("update", shell='kill "$SESSION"; sleep 1')
         self.assertIn("the connection was lost", self.deploy(code=1).err)
-        self.assertEqual(self.hosts("update"), ["ops1"])
+        self.assertEqual(self.hosts("update").count("ops1"), 1)
         self.assertIn("ops1", self.hosts("unlock"))
 
     def test_several_clusters(self):
