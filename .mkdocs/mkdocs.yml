@@ -117,6 +117,7 @@ nav:
       - Deployment:
           - Steps and refusals: reference/deployment.md
           - reference/scripts.md
+          - reference/host-files.md
           - reference/host-reports.md
           - reference/alerts.md
           - reference/ansible.md

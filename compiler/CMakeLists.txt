@@ -77,6 +77,8 @@ file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/
   ${CMAKE_SOURCE_DIR}/stdlib/*.yml ${CMAKE_SOURCE_DIR}/stdlib/*.tmpl)
 herdc_embed(herdc_pipeline standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
 herdc_embed(herdc_model official_images ${CMAKE_SOURCE_DIR}/stdlib ${CMAKE_SOURCE_DIR}/stdlib/official_images.yaml)
+herdc_embed(herdc_model host_layout ${CMAKE_CURRENT_SOURCE_DIR}/runtime
+  ${CMAKE_CURRENT_SOURCE_DIR}/runtime/common/layout.txt)
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
 file(GLOB_RECURSE runtime_files CONFIGURE_DEPENDS runtime/*)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/host_layout.h"
 #include "compiler/support/base/file_system.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -10,7 +11,7 @@
 namespace herdc::model {
 namespace {
 
-/// These directories and everything in them belong to the operating system, a container engine or herdc.
+/// These directories and everything in them belong to the operating system or a container engine.
 /// Users name their own directories in /, /opt and /var/lib, so those cannot have a list of allowed names.
 constexpr std::string_view system_trees =
     "/boot /dev /efi /etc /nix /proc /root /run /snap /sys /usr /opt/cni /opt/containerd /opt/nomad "
@@ -18,7 +19,7 @@ constexpr std::string_view system_trees =
     "/var/cache/apparmor /var/cache/apt /var/cache/debconf /var/cache/ldconfig /var/log/apt /var/log/journal "
     "/var/mail /var/snap /var/spool "
     "/var/lib/apt /var/lib/buildkit /var/lib/cloud /var/lib/cni /var/lib/containerd /var/lib/containers "
-    "/var/lib/dbus /var/lib/dkms /var/lib/docker /var/lib/dpkg /var/lib/grub /var/lib/herd /var/lib/incus "
+    "/var/lib/dbus /var/lib/dkms /var/lib/docker /var/lib/dpkg /var/lib/grub /var/lib/incus "
     "/var/lib/initramfs-tools /var/lib/kubelet /var/lib/libvirt /var/lib/lxc /var/lib/lxd /var/lib/machines "
     "/var/lib/nomad /var/lib/pam /var/lib/polkit-1 /var/lib/private /var/lib/rancher /var/lib/snapd "
     "/var/lib/sss /var/lib/sudo /var/lib/systemd /var/lib/ucf";
@@ -84,8 +85,8 @@ bool is_system_path(std::string_view path) {
   const auto overlaps = [&](const auto& tree) {
     return is_within(canonical, tree) || is_within(tree, canonical);
   };
-  return std::ranges::any_of(trees, overlaps) || std::ranges::count(system_parents, canonical) > 0 ||
-         controls_a_login(canonical);
+  return std::ranges::any_of(trees, overlaps) || std::ranges::any_of(herdc_trees(), overlaps) ||
+         std::ranges::count(system_parents, canonical) > 0 || controls_a_login(canonical);
 }
 
 bool exposes_host(std::string_view path, bool is_writable) {
@@ -103,8 +104,11 @@ bool is_shared_directory(std::string_view path) {
 
 bool is_private_runtime_directory(std::string_view path) {
   const auto canonical = canonical_host_path(path);
+  // A row such as /run/herd-deploy.<id> yields the tree /run, which says nothing about a subdirectory.
+  const auto contains_it = [&](const auto& tree) { return tree != "/run" && is_within(canonical, tree); };
   return canonical.starts_with("/run/") && !has_parent_component(path) &&
-         std::ranges::none_of(system_runtime_trees, [&](auto tree) { return is_within(canonical, tree); });
+         std::ranges::none_of(system_runtime_trees, contains_it) &&
+         std::ranges::none_of(herdc_trees(), contains_it);
 }
 
 bool is_harmless_device(const std::string& path) {

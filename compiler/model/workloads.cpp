@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/model/build_options.h"
+#include "compiler/model/host_layout.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/official_images.h"
 #include "compiler/support/base/decimal.h"
@@ -62,7 +63,7 @@ std::string docker_volume_name(const Model& model, const Declaration& declaratio
 
 bool is_data_volume(const Declaration& volume) {
   const auto path = as<VolumeView>(volume).host_path();
-  return !path || (path.is_set() && !path.uniform().value_or("").starts_with("/var/lib/herd/data/"));
+  return !path || (path.is_set() && !is_server_storage(path.uniform().value_or("")));
 }
 
 std::string volume_type(const Declaration& volume) {

@@ -4,6 +4,7 @@ herdc_test(architecture/layers_finds_mistakes SET extended COMMAND ${layers} --t
 set(modules Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/modules.py)
 herdc_test(architecture/modules COMMAND ${modules} ${CMAKE_SOURCE_DIR})
 herdc_test(architecture/modules_finds_mistakes COMMAND ${modules} --try ${CMAKE_SOURCE_DIR})
+herdc_test(architecture/host_files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/host_files.py)
 herdc_test(architecture/braces COMMAND Python3::Interpreter -m doctest ${CMAKE_SOURCE_DIR}/tests/braces.py)
 herdc_test(architecture/ccache SET extended COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ccache.sh)
 herdc_test(architecture/promises COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/promises.py)

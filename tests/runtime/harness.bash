@@ -10,6 +10,7 @@ export HERD_ROOT=$world/root GENERATED=$world/generated FAKE=$world/fake
 export REAL_PATH=${REAL_PATH:-$PATH}
 stub_programs=$BATS_RUN_TMPDIR/bin
 linked_runtime=$BATS_RUN_TMPDIR/runtime
+layout_pattern=$BATS_RUN_TMPDIR/layout.pattern
 
 setup() { new_host; }
 
@@ -21,6 +22,7 @@ new_host() {
   if [[ ! -d $stub_programs ]]; then
     create_stub_programs
     link_runtime
+    "$repository/tests/architecture/host_files.py" --pattern >"$layout_pattern"
   fi
   rm -rf "$world"
   mkdir -p "$HERD_ROOT"/{etc,proc} "$GENERATED/core" "$FAKE/bin"
@@ -135,13 +137,25 @@ run_script() {
   last_run=$*
   status=0
   : >"$FAKE/calls"
+  : >"$FAKE/started"
   {
     BASH_ENV=$repository/tests/runtime/stubs.bash PATH=$FAKE/bin:$stub_programs:$REAL_PATH \
       "$BASH" "$path" "${@:2}" >"$FAKE/stdout" 2>"$FAKE/stderr" 3>&- 4>&- || status=$?
   } 2>/dev/null # Bash would announce a killed script
   stdout=$(<"$FAKE/stdout") stderr=$(<"$FAKE/stderr")
   output=$stdout${stdout:+${stderr:+$'\n'}}$stderr
-  [[ ! -e $FAKE/unsupported ]] || fail "$(<"$FAKE/unsupported")"
+  [[ ! -e $FAKE/unsupported ]] || fail "$(<"$FAKE/unsupported")" || return
+  assert_only_listed_files
+}
+
+# The last run has left no file that common/layout.txt lacks, in a system directory or with `herd` in its path. The fake
+# Docker and the tests have their files elsewhere.
+assert_only_listed_files() {
+  local unlisted
+  unlisted=$(cd "$HERD_ROOT" && LC_ALL=C find . -regextype posix-extended ! -type d -cnewer "$FAKE/started" \
+    -regex '\./(etc|run|usr|var)/.*|.*herd.*' ! -path './var/lib/docker/*' ! -regex "\.$(<"$layout_pattern")" \
+    2>/dev/null) || true # a background process may be deleting files
+  [[ -z $unlisted ]] || fail "not in compiler/runtime/common/layout.txt:"$'\n'"$unlisted"
 }
 
 # run_script_as UID PATH [ARG...]: like run_script, for a script that checks EUID. Bash takes that from the environment.

@@ -23,6 +23,28 @@ check_fails() {
 END
 }
 
+check_listed() { # PATH VERDICT
+  local verdict=listed
+  write_file "$GENERATED/write.sh" 'real sleep 0.02 # the clock of the file system ticks slowly' \
+    'install -D /dev/null "$HERD_ROOT$1"'
+  run_script write.sh "$1" 2>/dev/null || verdict=unlisted
+  assert_equal "$status $verdict" "0 $2"
+  rm "$HERD_ROOT$1"
+}
+
+@test "a run fails if it leaves a file that the table of the layout lacks" {
+  each_row check_listed <<'END'
+    /var/lib/herd/state/web.images    | listed
+    /var/lib/herd/config/web.prev/a/b | listed
+    /srv/data/file                    | listed
+    /var/lib/herd/state/web.other     | unlisted
+    /var/lib/herd/owners/shop/other   | unlisted
+    /run/herd/other.lock              | unlisted
+    /etc/other                        | unlisted
+    /srv/.herd-other                  | unlisted
+END
+}
+
 check_early_failure() {
   [[ $1 == good && $2 == '' && $3 == 'a|b' ]]
   true

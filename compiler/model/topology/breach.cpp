@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/model/host_layout.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
@@ -30,7 +31,7 @@ std::vector<std::string> host_paths_of(model::VolumeView volume) {
 /// Returns whether a mount gives access to files of the host's system. herdc's servers keep their own below
 /// its directory.
 bool is_host_access(const std::string& path, bool is_writable) {
-  return !path.starts_with("/var/lib/herd/data/") && model::exposes_host(path, is_writable);
+  return !model::is_server_storage(path) && model::exposes_host(path, is_writable);
 }
 
 /// Adds the settings of HERD4179, each of which may give the intruder the host.

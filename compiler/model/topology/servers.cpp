@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/model/host_layout.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
@@ -100,7 +101,7 @@ DeclId add_state_volume(Model& model, const Declaration& block, const std::strin
   volume.path = block.path + suffix + ".state";
   volume.span = span;
   volume.fields.push_back(
-      {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + block.name + suffix, span}, true});
+      {schema::field::volume::host_path, Value{model::server_storage(block.name + suffix), span}, true});
   return model.declarations.push(std::move(volume));
 }
 

@@ -48,8 +48,9 @@ log_failed_step() { log_error "step failed: $step. Fix the error above and $run_
 # Exits unless this is the only run that changes the agent. Descriptor 9 holds the lock.
 lock_agent() {
   ((EUID == 0)) || abort "$could_not_run" "run this script as root"
+  require_known_layout
   mkdir -p "$run_root"
-  exec 9>"$run_root/$program.lock"
+  exec 9>"${path_of[agent_lock]/<agent>/$program}"
   flock -n 9 || abort "$could_not_run" "another run is in progress"
 }
 

@@ -12,7 +12,7 @@
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 import agent/log agent/values common/files common/logins common/messages common/paths common/this_host
 
-readonly private=$state_root/agent
+readonly private=${path_of[agent]}
 own_files=(secrets env-secrets environment docker) # those of the agent itself, which are rolled back together
 declare -gA private_sources=()                     # the file to copy, by path below $private
 declare -gA private_texts=()                       # the contents of the other files, by path below $private

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The name and the identity of the deployment.
-import common/messages
+import common/messages common/paths
 
 cluster=''    # the name of the cluster
 deployment='' # the name of the generated directory: CLUSTER or CLUSTER-ENVIRONMENT
@@ -17,8 +17,10 @@ source_generated() {
 # Sets the variables above and the logins from project.conf.
 load_project() { source_generated project.conf; }
 
-# set_project DEPLOYMENT IDENTITY
+# set_project DEPLOYMENT IDENTITY: also selects its files, and exits if the host has a newer layout.
 set_project() {
+  require_known_layout
+  use_deployment "$1"
   deployment=$1
   identity=$2
   cluster=${identity%%:*}

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The operations that run the command of the cluster's alerts. docs/reference/alerts.md describes its protocol.
-import common/messages common/paths common/project deploy/scripts docker/answers docker/client docker/containers
+import common/messages common/paths deploy/scripts docker/answers docker/client docker/containers
 
 # run_notifier SECONDS SERVICE COMMAND...: runs the command in the container of a service, and prints its output as the
 # log. Exits with status 3 if that is not running.
@@ -16,7 +16,7 @@ run_notifier() {
 # test_alerts SECONDS SERVICE COMMAND...: has the reports of this host include a test alert, until the command has seen
 # its message.
 test_alerts() {
-  local seconds=$1 marker=$run_root/$deployment.test-alert
+  local seconds=$1 marker=${path_of[test_alert]}
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -f -- ${marker@Q}" EXIT
   mkdir -p -- "$run_root"

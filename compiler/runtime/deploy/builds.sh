@@ -3,7 +3,7 @@
 # verifies both, so the operations that read them do not ask who owns the host.
 #
 # /var/lib/herd/owners/DEPLOYMENT/builds has one signed build on each line, the last one to be deployed at the end.
-import common/files common/messages common/project common/report deploy/session docker/client docker/images
+import common/files common/messages common/paths common/report deploy/session docker/client docker/images
 import docker/arrivals docker/receive host/ownership host/records
 
 readonly kept_builds=1000
@@ -12,13 +12,17 @@ readonly kept_builds=1000
 store_builds() {
   local older lines
   [[ -s $work/builds ]] && owns || return 0
-  older=$(print_files "$owners/$deployment/builds" | grep -vxFf "$work/builds") || true
+  older=$(print_files "${path_of[builds]}" | grep -vxFf "$work/builds") || true
   lines=$(printf '%s\n' ${older:+"$older"} "$(<"$work/builds")" | tail -n "$kept_builds")
-  (update_record "$deployment/builds" "$lines")
+  (update_record "${path_of[builds]}" "$lines")
 }
 
 # Prints the builds of all deployments, so that a take-over finds those of the former name.
-print_signed_builds() { print_files "$owners"/*/builds >&"$report_fd"; }
+print_signed_builds() {
+  local -a files
+  list_files files builds
+  print_files /dev/null "${files[@]}" >&"$report_fd"
+}
 
 # find_images ID...: prints the IDs of the images that this host has.
 find_images() {

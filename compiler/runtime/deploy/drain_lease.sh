@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The time limit of a drain. A caller that is killed, as a cancelled CI job is after a few seconds, cannot enable the
 # drained servers again, so a background process on this host does.
-import common/files deploy/drain_files deploy/haproxy_api
+import common/files common/paths deploy/drain_files deploy/haproxy_api
 
 drain_mutex='' # the file descriptor of the lock
 
@@ -9,7 +9,7 @@ drain_mutex='' # the file descriptor of the lock
 # The lock lasts until unlock_drain, or until this process exits.
 lock_drain() {
   mkdir -p -- "${drained_list%/*}"
-  exec {drain_mutex}>"$drained_list.lock"
+  exec {drain_mutex}>"${path_of[drain_lock]}"
   flock --wait 900 "$drain_mutex" || true
 }
 

@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # The history of herdc's commands, in /var/lib/herd/owners/DEPLOYMENT/commands. The file `log` has one JSON line for the
 # start or the end of each command. The other files are the sources of deployments, named after their digests.
-import common/files common/messages common/project common/report deploy/session host/ownership host/records
+import common/files common/messages common/paths common/report deploy/session host/ownership host/records
 
 readonly kept_log_lines=2000
 readonly kept_sources=30
 
 # Appends the caller's file `entry`, and stores its file `sources`. Does nothing before this deployment owns the host.
 log_command() (
-  local commands=$owners/$deployment/commands
+  local commands=${path_of[commands]}
   [[ -s $work/entry ]] && owns || exit 0
   umask 077
   lock_records
@@ -48,5 +48,5 @@ read_log() {
     name=$1
     [[ $name =~ ^[0-9a-f]+$ ]] || die "$could_not_run" "invalid digest"
   fi
-  print_files "$owners/$deployment/commands/$name" >&"$report_fd"
+  print_files "${path_of[commands]}/$name" >&"$report_fd"
 }

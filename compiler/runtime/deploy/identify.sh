@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
-import common/files common/messages common/paths common/project common/report common/this_host
-import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
+import common/files common/messages common/paths common/report common/this_host
+import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
@@ -14,8 +14,8 @@ identify() {
   else
     report_string action keep
   fi
-  if [[ -f $owners/$present_name/record ]]; then
-    IFS= read -r first_line <"$owners/$present_name/record" || true
+  if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
+    IFS= read -r first_line <"${layout[record]/<deployment>/$present_name}" || true
   fi
   report_string record "$first_line"
   revision_id
@@ -56,14 +56,14 @@ take_over() {
 print_record() {
   allow_take_over
   admit "$@"
-  if [[ -f $owners/$present_name/record ]]; then
-    cat -- "$owners/$present_name/record" >&"$report_fd"
+  if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
+    cat -- "${layout[record]/<deployment>/$present_name}" >&"$report_fd"
   fi
 }
 
 # Installs the caller's file `record`.
 store_record() {
-  local file=$owners/$deployment/record
+  local file=${path_of[record]}
   if ! owns; then
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
@@ -79,9 +79,9 @@ digest_secrets() {
   for entry in "${@:2}"; do
     IFS=: read -r kind user name <<<"$entry"
     case $kind in # `env-secrets` comes first, because a `mount_as` may have the same name
-      service) copies=("$state_root"/{env-secrets,secrets}/"$user/$name") ;;
-      agent) copies=("$state_root/agent"/{env-secrets,secrets}/"$name") ;;
-      app) copies=("$state_root/agent/apps/$user"/{env-secrets,secrets}/"$name") ;;
+      service) copies=("${path_of['env-secrets']/<service>/$user}/$name" "${path_of[secrets]/<service>/$user}/$name") ;;
+      agent) copies=("${path_of[agent]}"/{env-secrets,secrets}/"$name") ;;
+      app) copies=("${path_of[agent]}/apps/$user"/{env-secrets,secrets}/"$name") ;;
       *) die "$could_not_run" "invalid user of a secret: $entry" ;;
     esac
     for copy in "${copies[@]}"; do
@@ -100,9 +100,10 @@ find_secrets() {
   local -a names
   IFS=, read -r -a names <<<"$1"
   for name in "${names[@]}"; do
-    for service in "${@:2}" "$owners/$deployment/services"/*; do
+    for service in "${@:2}" "${path_of[claim]%/*}"/*; do
       service=${service##*/}
-      if [[ -e $state_root/secrets/$service/$name || -e $state_root/env-secrets/$service/$name ]]; then
+      if [[ -e ${path_of[secrets]/<service>/$service}/$name ||
+        -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
         echo "$name" >&"$report_fd"
       fi
     done

@@ -19,7 +19,7 @@ holder_identity=''
 # commands that may start a daemon run with `9>&-`.
 enter_operation() {
   mkdir -p -- "$run_root"
-  exec 9>"$run_root/$deployment.deployment.busy"
+  exec 9>"${path_of[operation_lock]}"
   flock "$@" --wait 900 9 ||
     die "$could_not_run" "a step of another deployment has been running for more than 15 minutes"
 }
@@ -27,7 +27,7 @@ enter_operation() {
 # Tests whether the caller holds the lock, and sets the variables above.
 holds_lock() {
   holder_token='' holder='' holder_identity=''
-  { read -r holder_token holder && read -r holder_identity; } 2>/dev/null <"$run_root/$deployment.deployment" || true
+  { read -r holder_token holder && read -r holder_identity; } 2>/dev/null <"${path_of[deployment_lock]}" || true
   [[ $holder_token == "$token" ]]
 }
 
@@ -35,7 +35,7 @@ holds_lock() {
 # by BREAK, which is a token.
 require_free_lock() {
   local breakable=$1 member
-  if holds_lock || ! is_lock_active "$run_root/$deployment.deployment"; then
+  if holds_lock || ! is_lock_active "${path_of[deployment_lock]}"; then
     return 0
   elif [[ ${holder_identity:-$identity} != "$identity" && -z $taking_over ]]; then
     refuse "this host is locked by $(describe_identity "$holder_identity")"
@@ -59,7 +59,7 @@ take_lock() {
   # Ctrl-C does not end that wait. The write fails if the caller has gone, in which case nobody would release the lock.
   echo >&2 || exit "$could_not_run"
   require_free_lock "$breakable"
-  printf '%s %s\n%s\n' "$token" "${owner//$'\n'/}" "$identity" >"$run_root/$deployment.deployment"
+  printf '%s %s\n%s\n' "$token" "${owner//$'\n'/}" "$identity" >"${path_of[deployment_lock]}"
 }
 
 # require_lock [--shared]: exits unless the caller holds the lock, and keeps it from expiring.
@@ -71,7 +71,7 @@ require_lock() {
 # Like require_lock, but does not wait for a running operation, such as the caller's own copy of a volume.
 renew_lock() {
   holds_lock || die "$could_not_run" "$lost_lock"
-  touch --no-create -- "$run_root/$deployment.deployment"
+  touch --no-create -- "${path_of[deployment_lock]}"
 }
 
 # Stores the record, the revision, the builds and the history, and releases the lock. Does not wait for a running
@@ -88,6 +88,6 @@ unlock() {
   store_revision || status=$failed
   store_builds || status=$failed
   log_command || status=$failed
-  rm -f -- "$run_root/$deployment.deployment"
+  rm -f -- "${path_of[deployment_lock]}"
   return "$status"
 }

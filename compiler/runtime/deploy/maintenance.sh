@@ -3,7 +3,7 @@
 #
 # A drained host has a marker file. Each proxy has a list of the drained hosts, /var/lib/herd/data/PROXY/drained, which
 # it also applies when it starts or reloads, and which keepalived reads.
-import common/lists common/messages common/paths common/project common/report common/this_host
+import common/lists common/messages common/paths common/report common/this_host
 import common/waiting docker/answers docker/containers host/ownership host/records host/volume_files
 import deploy/drain deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
 
@@ -12,9 +12,9 @@ mark_host() {
   if [[ $1 == serving ]]; then
     rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
   elif [[ $1 == drained ]]; then
-    claim && write_record "$deployment/drained"
+    claim && write_record "${path_of[drained_host]}"
   elif [[ ! -e $drained_marker ]]; then
-    claim && write_record "$deployment/drained" temporary
+    claim && write_record "${path_of[drained_host]}" temporary
   fi
 }
 
@@ -23,7 +23,7 @@ mark_host() {
 exclude_hosts() {
   local seconds=$1 proxy=$2 virtual_address=$3 server server_host
   local -a excluded=("${@:4}") excluded_before leaving=() notes=()
-  [[ -d $state_root/data/$proxy ]] || return 0
+  [[ -d ${path_of[storage]/<service>/$proxy} ]] || return 0
   mapfile -t excluded_before < <(print_excluded_hosts "$proxy")
   if [[ -n $virtual_address ]] && is_listed "$host" "${excluded[@]}" && holds_virtual_address "$virtual_address"; then
     release_virtual_address "$proxy" "$virtual_address" "${excluded[@]}"
@@ -57,9 +57,9 @@ exclude_hosts() {
 write_excluded_hosts() {
   local proxy=$1 IFS=$'\n'
   if ! print_excluded_hosts "$proxy" >/dev/null; then
-    rm -rf -- "$state_root/data/$proxy/drained" # the proxy may have made it a directory
+    rm -rf -- "${path_of[storage]/<service>/$proxy}/drained" # the proxy may have made it a directory
   fi
-  write_volume_file "$state_root/data/$proxy" drained "${*:2}"
+  write_volume_file "${path_of[storage]/<service>/$proxy}" drained "${*:2}"
 }
 
 # print_drainable_servers PROXY

@@ -6,7 +6,7 @@ import common/files common/messages common/paths
 # forget_runs JOB SECONDS: removes the definitions that have succeeded at or after that time since 1970 from the record
 # of a job, so that they run again.
 forget_runs() {
-  local directory=$state_root/jobs/$1 limit key time last_key='' last_result='' last_time='' kept=''
+  local directory=${path_of[jobs]/<service>/$1} limit key time last_key='' last_result='' last_time='' kept=''
   [[ -f $directory/succeeded ]] || return 0
   limit=$(date --utc --date="@$2" '+%F %T') || die "$could_not_run" "$2 is not a time"
   if [[ -f $directory/last ]]; then # `herdc run` may have repeated a definition

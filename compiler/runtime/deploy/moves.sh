@@ -11,9 +11,9 @@
 #   8. on all hosts      follow_move                 The clients resolve the service's name to its new host.
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 7 begins, thaw_volumes goes back.
-import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
-import deploy/releases deploy/scripts host/contents host/data host/inventory host/moved_names host/names host/ownership
-import host/records host/storage host/volume_states
+import common/messages common/paths common/report docker/client docker/containers docker/volumes
+import deploy/scripts host/contents host/data host/inventory host/moved_names host/ownership
+import host/storage host/volume_states
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
@@ -136,11 +136,11 @@ follow_move() {
   for argument in "$@"; do
     client=${argument%% *}
     read -r -a entries <<<"${argument#* }"
-    [[ -f $names_root/$client ]] && owns "$client" || continue
-    if deployed=$(readlink -e -- "$releases/services/$client"); then
-      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to $state_root/state"
+    [[ -f ${path_of[names]/<service>/$client} ]] && owns "$client" || continue
+    if deployed=$(readlink -e -- "${path_of[deployed]/<service>/$client}"); then
+      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to ${path_of[state]%/*}"
     fi
-    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write $names_root/$client"
+    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write ${path_of[names]/<service>/$client}"
   done
 }
 
@@ -218,7 +218,7 @@ report_mounts() {
     [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ && $storage != "$state_root"/* ]] || continue
     volume_name=$storage
     if is_anonymous "$storage"; then
-      [[ -e $owners/$deployment/anonymous/$name ]] || continue # those of jobs are not kept
+      [[ -e ${path_of[anonymous_volumes]/<service>/$name} ]] || continue # those of jobs are not kept
       volume_name=${container[$id.mount.$number.target]}
     elif recorded_volume_name "$name" "$storage" && [[ $REPLY != - ]]; then
       volume_name=$REPLY

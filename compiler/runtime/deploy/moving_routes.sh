@@ -5,7 +5,7 @@
 # /var/lib/herd/data/PROXY/held has a regular expression for each held route. The proxy reads it when it starts or
 # reloads, so a route stays held after an interruption and a reboot.
 import common/messages common/paths common/report common/waiting docker/containers host/inventory host/volume_files
-import deploy/haproxy_api deploy/releases deploy/routes
+import deploy/haproxy_api deploy/routes
 
 readonly held_list=/var/lib/haproxy/held # that file in the container, which is also HAProxy's name for the list
 readonly held_pattern='\^[[:graph:]]+'
@@ -20,7 +20,7 @@ report_route_tables() {
     name=${service_of[$id]}
     locate_proxy_config "$name"
     [[ ${container[$id.name]} == "$name" && -f $REPLY && -f ${REPLY%.cfg}.map ]] || continue
-    if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
+    if is_running_state "${container[$id.state]}" || [[ -e ${path_of[deployed]/<service>/$name} ]]; then
       report_route_table "$name" "$REPLY"
     fi
   done
@@ -59,7 +59,7 @@ report_changed_targets() {
 
 # print_held_routes PROXY: prints nothing if the proxy has replaced the file with something else.
 print_held_routes() {
-  local storage=$state_root/data/$1
+  local storage=${path_of[storage]/<service>/$1}
   [[ -s $storage/held ]] || return 0
   read_volume_file "$storage" held "$held_pattern" || true
 }
@@ -75,7 +75,7 @@ hold_routes() {
     done
   fi
   list=$({ print_held_routes "$proxy" && printf '%s\n' "${@:2}"; } | sort -u)
-  write_volume_file "$state_root/data/$proxy" held "$list"
+  write_volume_file "${path_of[storage]/<service>/$proxy}" held "$list"
 }
 
 # end_holds PROXY: resumes all held routes. The file comes last, so that the next deployment retries after a failure.
@@ -85,7 +85,7 @@ end_holds() {
     remaining=$(haproxy_command "$proxy" "clear acl $held_list; show acl $held_list" '0x.*') || remaining=unknown
     [[ -z $remaining ]] || die "$failed" "proxy $proxy cannot resume its held routes"
   fi
-  write_volume_file "$state_root/data/$proxy" held '' # a reload needs the file
+  write_volume_file "${path_of[storage]/<service>/$proxy}" held '' # a reload needs the file
 }
 
 # await_reload PROXY: waits for the processes that a reload has replaced, because their connections still use the

@@ -14,7 +14,7 @@ down_servers='' # the result of has_no_down_server; see down_servers.awk
 check_routes() {
   local proxy=$1 backend
   if ! print_excluded_hosts "$proxy" >/dev/null; then
-    report_check "$proxy" route '' "$state_root/data/$proxy/drained is not a list of hosts; delete it"
+    report_check "$proxy" route '' "${path_of[storage]/<service>/$proxy}/drained is not a list of hosts; delete it"
   fi
   if ! wait_until 5 find_dead_routes "$proxy"; then
     report_check "$proxy" route '' "its runtime API does not respond, or exceeds the limits"

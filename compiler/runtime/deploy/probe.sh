@@ -4,7 +4,7 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
+import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
@@ -120,7 +120,10 @@ share_answers() {
 }
 
 # has_launched SCHEDULER: a launcher would wait a minute for a scheduler that this deployment has yet to start.
-has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-$1 ]]; }
+has_launched() {
+  local file=${layout[launched]/<deployment>/$present_name}
+  has_launch_tools && [[ -e ${file/<scheduler>/$1} ]]
+}
 
 # examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script in a process of its own, and prints its reports.
 examine() {
@@ -173,18 +176,18 @@ print_examined() {
 # --- Reports about the host ---
 
 report_files() {
-  local link file=$run_root/$present_name.drained
+  local link file=${layout[drained_servers]/<deployment>/$present_name}
   local -a linked=() unverified=() drained_servers=()
   if [[ $current -ef $HERD_RELEASE ]] && is_intact "$HERD_RELEASE"; then
     report_string action keep
   else
     report_string action update
   fi
-  for link in "$releases"/services/*; do
+  for link in "${path_of[deployed]%/*}"/*; do
     if [[ $link -ef $HERD_RELEASE ]]; then
       linked+=("${link##*/}")
     fi
-    if [[ -e $releases/unverified-${link##*/} ]]; then
+    if [[ -e ${path_of[unverified]/<service>/${link##*/}} ]]; then
       unverified+=("${link##*/}")
     fi
   done
@@ -241,11 +244,11 @@ report_containers() {
 
 # report_records SERVICE: adds the state that must follow a service or a job to another host.
 report_records() {
-  local file=$state_root/jobs/$1/last-success
+  local file=${path_of[jobs]/<service>/$1}/last-success
   if [[ -r $file ]]; then
     report_string last_success "$(<"$file")"
   fi
-  if [[ -e $owners/$deployment/kept-stopped/$1 ]]; then
+  if [[ -e ${path_of[kept_stopped]/<service>/$1} ]]; then
     report_flag is_kept_stopped
   fi
 }
@@ -262,7 +265,8 @@ report_volumes() {
       continue
     elif find_data "$name" "$storage"; then
       filled+=("$REPLY")
-    elif is_anonymous "$storage" && [[ -e $owners/$deployment/anonymous/$name ]]; then # those of jobs are not kept
+    elif is_anonymous "$storage" && [[ -e ${path_of[anonymous_volumes]/<service>/$name} ]]; then
+      # Those of jobs have no record, and are not kept.
       if has_files "${container[$id.mount.$number.source]}"; then
         filled+=("${container[$id.mount.$number.target]}")
       fi

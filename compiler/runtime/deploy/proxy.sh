@@ -17,7 +17,7 @@ postpone_for_proxy() {
 # print_excluded_hosts PROXY: prints the drained hosts; see maintenance.sh. Fails if the proxy, which can write to that
 # file, has replaced it with something else.
 print_excluded_hosts() {
-  local storage=$state_root/data/$1
+  local storage=${path_of[storage]/<service>/$1}
   has_entry "$storage/drained" || return 0
   read_volume_file "$storage" drained '[A-Za-z0-9.-]+'
 }

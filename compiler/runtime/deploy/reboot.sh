@@ -4,7 +4,7 @@
 import common/apt common/capture common/messages common/paths common/project deploy/lock
 
 # Where reinstall.sh assembles the installer. The new system does not have this directory.
-readonly reinstall_directory=$system_root/var/tmp/herd-reinstall
+readonly reinstall_directory=${path_of[reinstall]}
 
 # reboot_host [--upgrade]
 reboot_host() {
@@ -34,7 +34,7 @@ upgrade_all_packages() (
 # shut_down reboot|kexec: starts after a delay, so that the caller receives the result.
 shut_down() {
   local method=$1
-  touch -- "$run_root/$deployment.rebooting"
+  touch -- "${path_of[rebooting]}"
   systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s --setenv=SYSTEMCTL_SKIP_AUTO_KEXEC=1 \
     systemctl "$method"
 }
@@ -43,7 +43,7 @@ shut_down() {
 # Takes the lock again.
 confirm_reboot() {
   local owner=$1 expects_new_system=${2-}
-  [[ ! -e $run_root/$deployment.rebooting ]] || die "$waiting" "the host has not rebooted yet"
+  [[ ! -e ${path_of[rebooting]} ]] || die "$waiting" "the host has not rebooted yet"
   take_lock "$owner" ''
   if [[ $(systemctl list-jobs --no-legend) =~ \ (herd-"$deployment"-|docker\.service) ]]; then
     die "$waiting" "the services are starting"

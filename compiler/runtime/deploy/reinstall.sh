@@ -37,7 +37,7 @@ check_reinstall() {
 # read_os SERVICE: prints the checksums of the image that a service on this boot server has published. Its link
 # `current` names a directory next to it; see stdlib/host/image/std/herd-image.sh.
 read_os() {
-  local storage=$state_root/data/$1 directory
+  local storage=${path_of[storage]/<service>/$1} directory
   { directory=$(readlink -- "$storage/current") &&
     read_volume_file "$storage" "$directory/SHA256SUMS" '# [[:print:]]*|[0-9a-f]{64}  [a-z.]+' >&"$report_fd"; } ||
     die "$failed" "$1 has not published an image"
@@ -117,10 +117,10 @@ require_installer_memory() {
 
 # archive_kept_files ARCHIVE
 archive_kept_files() {
-  local status=0 definitions=${state_root#"$system_root"/}/jobs/'*'/definition
+  local status=0 definitions=${path_of[jobs]/<service>/*}/definition
   local -a tar_options=(--file "$1" --directory "$system_root/" --numeric-owner --verbatim-files-from)
-  print_kept_state | tar --create "${tar_options[@]}" --exclude-caches --exclude="$definitions" --files-from - ||
-    status=$?
+  print_kept_state | tar --create "${tar_options[@]}" --exclude-caches --exclude="${definitions#"$system_root"/}" \
+    --files-from - || status=$?
   ((status <= 1)) || return "$status" # 1 means that a file has changed while tar was reading it
 
   print_user_files | sort -u | tar --append "${tar_options[@]}" --dereference --no-recursion --files-from -
@@ -130,7 +130,8 @@ archive_kept_files() {
 # run only once. A Nomad client that keeps its ID stays drained.
 print_kept_state() {
   local path
-  for path in "$system_root"/etc/ssh/ssh_host_* "$state_root"/{owners,volumes,data,jobs} \
+  for path in "$system_root"/etc/ssh/ssh_host_* "${path_of[version]}" "${path_of[records]%/*}" \
+    "${path_of[known_volumes]%/*}" "${path_of[storage]%/*}" "${path_of[jobs]%/*}" \
     "$system_root"/var/lib/nomad/client/{client,secret}-id; do
     if [[ -e $path ]] && is_erased "$path"; then
       printf '%s\n' "${path#"$system_root"/}"

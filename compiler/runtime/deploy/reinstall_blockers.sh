@@ -4,9 +4,9 @@
 # The caller sends herd/install.sh, herd/settings.sh, and two lists: the `stateless` services, and the `task-paths` that
 # apps and jobs mount.
 import common/lists common/paths common/project common/this_host docker/containers docker/volumes
-import deploy/session host/data host/inventory host/records
+import deploy/session host/data host/inventory
 
-readonly os_file=$system_root/etc/herd/os # "IMAGE ID OWNER GENERATION", written by the installer
+readonly os_file=${path_of[os]} # "IMAGE ID OWNER GENERATION", written by the installer
 
 # The installer replaces the file systems of these directories.
 declare -gra system_mounts=("$system_root"{/,/tmp,/var,/var/{cache,lib,log,tmp}})
@@ -38,7 +38,9 @@ find_reinstall_blockers() {
 
 examine_other_deployments() {
   local file other
-  for file in "$owners"/*/history; do
+  local -a histories
+  list_files histories history
+  for file in "${histories[@]}"; do
     other=$(basename -- "${file%/*}")
     if [[ $other != "$deployment" ]]; then
       reinstall_blockers+=("it also belongs to $other, which would not be deployed again")
@@ -78,7 +80,7 @@ examine_mounted_path() {
 # The records also cover the services that have left this host.
 examine_recorded_volumes() {
   local file service_name name path
-  for file in "$owners/$deployment"/volumes/*; do
+  for file in "${path_of[volumes]%/*}"/*; do
     [[ -f $file ]] || continue
     service_name=${file##*/}
     while read -r name path; do
@@ -95,7 +97,7 @@ examine_recorded_volumes() {
 # receives. The name of the volume is `-` if it holds no data.
 is_carried_over() {
   local service_name=$1 name=$2 path=$3
-  [[ $path == "$state_root"/data/* ]] || return 1
+  [[ $path == "${path_of[storage]%/*}"/* ]] || return 1
   [[ $name == - ]] || grep -qxF -- "$service_name" "$work/stateless"
 }
 

@@ -1,20 +1,14 @@
 # shellcheck shell=bash
-# Releases: the versions of the generated files on this host. /var/lib/herd/releases/DEPLOYMENT has:
-#
-#   ID             a release, named after its checksums. /var/lib/herd/tree/DEPLOYMENT links to the current one.
-#   previous       a link to the release before the current one
-#   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
-#   former/NAME    a link to the release of the version before that
-#   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
-#   unverified-NAME  see verification.sh
-import common/files common/messages common/paths common/project deploy/session host/ownership common/flush
+# Releases: the versions of the generated files on this host. A release is named after its checksums. Each service has
+# a link to the release that last deployed it, so that a reboot starts that version. common/layout.txt lists the files.
+import common/files common/messages common/paths deploy/session host/ownership common/flush
 
-releases='' # that directory
+releases='' # the directory that has them
 current=''  # the link to the current release
 
 locate_releases() {
-  releases=$state_root/releases/$deployment
-  current=$state_root/tree/$deployment
+  releases=${path_of[releases]}
+  current=${path_of[tree]}
 }
 
 # is_intact DIRECTORY: tests whether a directory has exactly the files that the caller has sent.
@@ -33,19 +27,19 @@ deliver() {
   fi
   claim
   protect_releases
-  mkdir -p -- "$releases"/{services,former} "${current%/*}"
+  mkdir -p -- "${path_of[deployed]%/*}" "${path_of[former_release]%/*}" "${current%/*}"
   if ! is_intact "$release"; then
     install_release "$release"
   fi
 
   if [[ ! $current -ef $release ]]; then
     if [[ -e $current ]]; then
-      replace_link "$(readlink -- "$current")" "$releases/previous"
+      replace_link "$(readlink -- "$current")" "${path_of[previous_release]}"
     fi
     replace_link "$release" "$current"
   fi
   for name in "${@:2}"; do
-    replace_link "$release" "$releases/services/$name"
+    replace_link "$release" "${path_of[deployed]/<service>/$name}"
   done
   flush_host_files
   remove_unused_releases
@@ -55,9 +49,9 @@ deliver() {
 # group `docker` has the rights of root anyway, and may run the scripts with --status. Containers do not pass through
 # these directories to reach their mounts.
 protect_releases() {
-  local -a closed=("$state_root"/{releases,data})
-  if [[ -d $state_root/first-boot ]]; then
-    closed+=("$state_root/first-boot")
+  local -a closed=("${releases%/*}" "${path_of[storage]%/*}")
+  if [[ -d ${path_of[first_boot]} ]]; then
+    closed+=("${path_of[first_boot]}")
   fi
   mkdir -p -- "${closed[@]}"
   chmod 0750 -- "${closed[@]}"
@@ -66,12 +60,12 @@ protect_releases() {
 
 # install_release DIRECTORY
 install_release() {
-  rm -rf -- "$releases/new"
-  cp -a -- "$work/tree" "$releases/new"
-  is_intact "$releases/new" || die "$failed" "the delivered files do not match the manifest"
-  sync --file-system "$releases/new"
+  rm -rf -- "${path_of[new_release]}"
+  cp -a -- "$work/tree" "${path_of[new_release]}"
+  is_intact "${path_of[new_release]}" || die "$failed" "the delivered files do not match the manifest"
+  sync --file-system "${path_of[new_release]}"
   rm -rf -- "$1"
-  mv -T -- "$releases/new" "$1"
+  mv -T -- "${path_of[new_release]}" "$1"
 }
 
 remove_unused_releases() {

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # /var/lib/herd/owners/DEPLOYMENT/revision, which describes the checkout of the last deployment. See ancestry.sh.
-import common/files common/messages common/project common/report deploy/session host/ownership host/records
+import common/files common/messages common/paths common/report deploy/session host/ownership
 
 # Returns in REPLY the ID of this host's revision, or "" if it has none or a damaged one.
 revision_id() {
   local line=''
-  read -r line 2>/dev/null <"$owners/$present_name/revision" || true
+  read -r line 2>/dev/null <"${layout[revision]/<deployment>/$present_name}" || true
   REPLY=''
   if [[ $line =~ ^id\ ([0-9a-f]{12})$ ]]; then
     REPLY=${BASH_REMATCH[1]}
@@ -16,7 +16,7 @@ revision_id() {
 read_revision() {
   allow_take_over
   admit "$@"
-  print_files "$owners/$present_name/revision" >&"$report_fd"
+  print_files "${layout[revision]/<deployment>/$present_name}" >&"$report_fd"
 }
 
 # Installs the caller's file `revision`, and fails if that was made without knowing the present one. Does nothing before
@@ -31,5 +31,5 @@ store_revision() (
     die "$could_not_run" "another deployment has changed this host since this one started; $run_again"
   fi
   umask 077
-  write_durably "$owners/$deployment/revision" 0600 "$(<"$next")"
+  write_durably "${path_of[revision]}" 0600 "$(<"$next")"
 )

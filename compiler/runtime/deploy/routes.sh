@@ -7,7 +7,7 @@
 import common/files common/paths deploy/drain_files
 
 # locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
-locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
+locate_proxy_config() { REPLY=${path_of[config]/<service>/$1}/$1.cfg; }
 
 # print_route_from FILE SERVER
 print_route_from() {

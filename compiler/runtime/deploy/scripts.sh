@@ -2,7 +2,7 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
+import common/entries deploy/proxy deploy/releases deploy/session docker/containers docker/flush
 import docker/receive host/inventory host/moved_names host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
@@ -45,7 +45,7 @@ update_service() {
   if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
-  deployed=$(readlink -- "$releases/services/$name") || deployed=$release
+  deployed=$(readlink -- "${path_of[deployed]/<service>/$name}") || deployed=$release
   forget_moved_names "$name" "$release"
 
   run_script "$release" "core/$name.sh" "${@:3}" || status=$?
@@ -56,18 +56,18 @@ update_service() {
   fi
   ((status == 0)) || return "$status"
 
-  mkdir -p -- "$releases/former"
-  replace_link "$deployed" "$releases/former/$name"
-  replace_link "$release" "$releases/services/$name"
-  sync -- "$releases/services"
+  mkdir -p -- "${path_of[former_release]%/*}"
+  replace_link "$deployed" "${path_of[former_release]/<service>/$name}"
+  replace_link "$release" "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
 }
 
 # has_new_secrets RELEASE SERVICE: tests whether a service has a copy of a delivered secret with another value. A job
 # has nothing running to repair.
 has_new_secrets() {
   local release=$1 name=$2 copy delivered
-  [[ -e $release/core/$name.sh && ! -e $state_root/jobs/$name/definition ]] || return 1
-  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do
+  [[ -e $release/core/$name.sh && ! -e ${path_of[jobs]/<service>/$name}/definition ]] || return 1
+  for copy in "${path_of[secrets]/<service>/$name}"/* "${path_of['env-secrets']/<service>/$name}"/*; do
     delivered=$work/secrets/${copy##*/}
     if [[ -f $copy && -f $delivered ]] && ! cmp --silent -- "$copy" "$delivered"; then
       return 0
@@ -79,7 +79,8 @@ has_new_secrets() {
 # run_earlier_version RELEASE SERVICE [OPTION...]: prints only the log, because the report describes another version.
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
-  for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
+  # The source may no longer have each of its secrets.
+  for copy in "${path_of['env-secrets']/<service>/$name}"/* "${path_of[secrets]/<service>/$name}"/*; do
     if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]] && ! cp -- "$copy" "$work/secrets/"; then
       log_error "cannot copy the secret ${copy##*/}, so the previous version of $name was not deployed"
       return "$failed"
@@ -95,18 +96,18 @@ run_earlier_version() {
 revert_service() {
   local release=$1 name=$2 former
   admit "$name"
-  former=$(readlink -e -- "$releases/former/$name") || true
+  former=$(readlink -e -- "${path_of[former_release]/<service>/$name}") || true
   [[ -n $former && ! $former -ef $release ]] || die "$could_not_run" "this host has no other version of $name"
   run_earlier_version "$former" "${@:2}"
-  replace_link "$former" "$releases/services/$name"
-  sync -- "$releases/services"
+  replace_link "$former" "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
 }
 
 # run_deployed RELEASE SERVICE [OPTION...]: runs the script that last deployed a service, whichever release that is in.
 run_deployed() {
   local name=$2 deployed
   admit "$name"
-  deployed=$(readlink -e -- "$releases/services/$name") ||
+  deployed=$(readlink -e -- "${path_of[deployed]/<service>/$name}") ||
     die "$could_not_run" "$name has not been deployed to this host"
   run_script "$deployed" "core/$name.sh" "${@:3}"
 }
@@ -114,7 +115,7 @@ run_deployed() {
 # report_member RELEASE_ID SERVICE: reports the state of a service for the built-in gate.
 report_member() {
   local name=$2 deployed
-  deployed=$(readlink -e -- "$releases/services/$name") || deployed=$releases/$1
+  deployed=$(readlink -e -- "${path_of[deployed]/<service>/$name}") || deployed=$releases/$1
   [[ -e $deployed/core/$name.sh ]] || die "$could_not_run" "$name has not been deployed to this host"
   run_script "$deployed" "core/$name.sh" --status
 }
@@ -134,8 +135,8 @@ stop_service() {
 # withdraw_service SERVICE: undoes the start of a service that was not running. The boot unit then skips it.
 withdraw_service() {
   local name=$1
-  rm -f -- "$releases/services/$name"
-  sync -- "$releases/services"
+  rm -f -- "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
   if find_own_container "$name"; then
     stop_for_good "$name"
   fi
@@ -164,8 +165,6 @@ remove_service() {
     script=core/herd.retire.sh
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
-  rm -f -- "$releases"/{services/,former/,unverified-}"$name"
-  flush_host_files
 }
 
 # pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
@@ -219,7 +218,7 @@ pull_once_each() {
 
 # run_deployed_job JOB [--dry-run] [-- ARGUMENT...]: runs a job, if its deployed files match the caller's SHA256SUMS.
 run_deployed_job() {
-  local name=$1 deployed=$releases/services/$1
+  local name=$1 deployed=${path_of[deployed]/<service>/$1}
   (cd "$deployed" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
     die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $name\` first"
   capture as_log "$deployed/core/$name.sh" --run "${@:2}"
@@ -246,7 +245,7 @@ launch() {
   if (($# > 2)); then
     HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"
   fi
-  touch -- "$releases/launched-$scheduler"
+  touch -- "${path_of[launched]/<scheduler>/$scheduler}"
 }
 
 # --- Images that the caller sends ---

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What all operations of machines/deploy.sh share: its arguments, and the check that the deployment may use this host.
-import common/capture common/messages common/project common/report common/this_host
-import host/conflicts host/ownership host/records host/takeover
+import common/capture common/messages common/paths common/project common/report common/this_host
+import host/conflicts host/ownership host/takeover
 
 # Exit statuses in addition to those of the other scripts.
 readonly locked=4  # another deployment holds the lock
@@ -22,7 +22,7 @@ begin_session() {
   set_host "${3,,}"
   token=$4
   present_name=$deployment
-  drained_marker=$owners/$deployment/drained
+  drained_marker=${path_of[drained_host]}
 
   umask 022
   trap '' PIPE HUP # a step finishes even if the connection is lost

@@ -50,7 +50,7 @@ expect_volume() {
 
 # send_volume STORAGE: serves it for reading, on the standard input and output.
 send_volume() {
-  local config=$run_root/rsyncd.conf
+  local config=${path_of[rsync_config]}
   directory_of "$1"
   # rsyncd.conf has no quotes, but it expands variables.
   printf '%s\n' 'reverse lookup = no' '[volume]' 'path = %HERD_VOLUME%' 'read only = yes' 'use chroot = yes' \

@@ -3,7 +3,7 @@
 #
 # A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
 # service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
-import common/capture common/lists common/messages common/report common/waiting docker/containers
+import common/capture common/lists common/messages common/paths common/report common/waiting docker/containers
 import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
 
 new_failures='' # the result of has_no_new_failure
@@ -12,7 +12,7 @@ new_failures='' # the result of has_no_new_failure
 note_failures() {
   local name
   for name in "$@"; do
-    [[ -e $releases/services/$name ]] || continue
+    [[ -e ${path_of[deployed]/<service>/$name} ]] || continue
     {
       print_failures check_deployed_service "$name" || true # the update may repair it
       if is_running_proxy "$name"; then
@@ -30,11 +30,11 @@ verify_services() {
       print_certificate_problems "$name" "$seconds" >/dev/null || true # waits for the first orders
     fi
     if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
-      printf %s "$new_failures" >>"$releases/unverified-$name"
-      sync -- "$releases/unverified-$name" "$releases"
+      printf %s "$new_failures" >>"${path_of[unverified]/<service>/$name}"
+      sync -- "${path_of[unverified]/<service>/$name}" "$releases"
       die_of_new_failures "$name"
     fi
-    rm -f -- "$releases/unverified-$name"
+    rm -f -- "${path_of[unverified]/<service>/$name}"
   done
 }
 
@@ -120,7 +120,7 @@ print_failures() {
 # has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.
 has_failed_before() {
   local name=$1 check=$2,\"failed\":true
-  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "$releases/unverified-$name"
+  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "${path_of[unverified]/<service>/$name}"
 }
 
 # has_no_new_failure SERVICE COMMAND...: sets `new_failures`, and tests whether that is empty and the checks could run.

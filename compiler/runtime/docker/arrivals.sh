@@ -8,8 +8,8 @@
 # An arrival without the second file was cut off. Whatever Docker has gained since its start may have empty files.
 import common/paths
 
-readonly arrivals=$state_root/arrivals
-readonly present_arrivals=$run_root/arrivals
+readonly arrivals=${path_of[arrivals]}
+readonly present_arrivals=${path_of[present_arrivals]}
 
 # list_arrivals all|cut-off ARRAY_NAME: fills an array with the names of those arrivals. Fails if there are none.
 list_arrivals() {

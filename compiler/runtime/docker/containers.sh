@@ -159,7 +159,7 @@ read_container_mount() {
   else
     container[$id.all_mounts]+=" $number"
   fi
-  if [[ $is_writable == true && ${container[$id.mount.$number.source]%/*} != "$mounted_names_root" ]]; then
+  if [[ $is_writable == true && ${container[$id.mount.$number.source]%/*} != "${path_of[mounted_names]%/*}" ]]; then
     container[$id.mounts]+=" $number"
   fi
 }

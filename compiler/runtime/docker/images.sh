@@ -109,7 +109,7 @@ configuration_of() {
 
   file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
   if ((EUID == 0)); then
-    file=$system_root/var/cache/herd/image-ids/${id#*:}
+    file=${path_of[image_ids]}/${id#*:}
   fi
   if ! read -r digest 2>/dev/null <"$file"; then
     manifest=$(docker save "$id" | tar -xO manifest.json) || return 1

@@ -102,8 +102,8 @@ is_abandoned() {
 discard_arrivals() {
   local lock
   local -a names
-  { mkdir -p -- "$run_root" && exec {lock}>"$run_root/arrivals.lock" && flock "$lock"; } ||
-    die "$could_not_run" "cannot lock $run_root/arrivals.lock"
+  { mkdir -p -- "$run_root" && exec {lock}>"${path_of[arrivals_lock]}" && flock "$lock"; } ||
+    die "$could_not_run" "cannot lock ${path_of[arrivals_lock]}"
   list_arrivals cut-off names || return 0 # another script was first
 
   if [[ " ${names[*]}" == *' build.'* ]]; then

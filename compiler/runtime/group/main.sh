@@ -127,7 +127,7 @@ find_host_services() {
 # run_services OPTION...: runs all scripts, and sets `worst_status`. When the boot unit retries, for
 # example for hours until a disk appears, this skips the services that it has already started.
 run_services() {
-  local name trial status progress=$run_root/$deployment.booted
+  local name trial status progress=${path_of[booted]}
   if [[ -n ${HERD_BOOT-} ]]; then
     mapfile -t booted < <(print_files "$progress")
     rm -f -- "$progress"
@@ -206,7 +206,7 @@ judge_trials() {
 # run_service SERVICE [OPTION...]: in a release that machines/deploy.sh has delivered, this runs the script that last
 # deployed the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
 run_service() {
-  local name=$1 script=$generated_directory/core/$1.sh links=$state_root/releases/$deployment/services
+  local name=$1 script=$generated_directory/core/$1.sh links=${path_of[deployed]%/*}
   if [[ $generated_directory/../services -ef $links ]]; then
     script=$links/$name/core/$name.sh
     if [[ ! -e $script ]]; then

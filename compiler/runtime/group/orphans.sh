@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/project common/report common/this_host docker/containers
-import host/adoptions host/inventory host/records host/timers
+import common/lists common/messages common/paths common/report common/this_host docker/containers
+import host/adoptions host/inventory host/timers
 import service/containers service/gate service/names service/options service/removal service/settings
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
@@ -27,7 +27,7 @@ handle_orphans() {
   if [[ -z $only ]] && ! prune_adopted; then
     worst=$failed
   fi
-  for file in "$owners/$deployment"/services/*[!:]; do # all claims but `agent:`
+  for file in "${path_of[claim]%/*}"/*[!:]; do # all claims but `agent:`
     if [[ -e $file ]] && is_orphan "${file##*/}" "$only" "${declared[@]}"; then
       release_claim "${file##*/}"
     fi
@@ -100,16 +100,14 @@ load_gate_from_label() {
   set_gate "$reference" "$id" "$digest" "${lines[@]:1}"
 }
 
-# remove_job ID JOB: removes what a deleted job leaves behind, except for the record of its successes. Returns 3 while
-# it is running.
+# remove_job ID JOB: removes the timer of a deleted job. Returns 3 while it is running.
 remove_job() {
   local id=$1 name=$2
-  [[ -d $state_root/jobs/$name ]] || return 0
+  [[ -d ${path_of[jobs]/<service>/$name} ]] || return 0
   remove_timer "$name"
   if is_running "$id" && own_label "$id" job; then
     log_error "${container[$id.name]} was not removed: the job is still running"
     report_waiting "the job is still running" "$name"
     return "$waiting"
   fi
-  rm -f -- "$state_root/jobs/$name"/{definition,last,last-success,interrupted}
 }

@@ -1,16 +1,16 @@
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/adoptions host/firewall host/holds host/inventory host/ownership host/records host/volume_files
-import encryption/files encryption/stages service/options common/flush
+import host/adoptions host/firewall host/holds host/inventory host/lifetimes host/ownership host/records
+import host/volume_files encryption/files encryption/stages service/options common/flush
 
 retire_usage() {
   cat <<END
 Usage: $script_name [--dry-run] [--json] [--skip-gate=SERVICE] [--remove NAME]
 
 Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
-adopted, its secrets, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's packages. The
-data in its volumes is kept. The script is idempotent.
+adopted, its secrets, kept logs, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's
+packages. The data in its volumes is kept. The script is idempotent.
 
 Options:
   --dry-run      Show what would be done
@@ -79,7 +79,7 @@ retire_host() {
     with_network_lock drop_rules "${rule_files[@]}" || die "$failed" "failed to unload the firewall rules"
   fi
   remove_certificates
-  rm -rf -- "$owners/$deployment"/{record,revision,commands} "$state_root"/{tree,releases}/"${deployment:?}"
+  remove_files deployment
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
   flush_host_files
   log "retired; the data is kept"
@@ -91,19 +91,19 @@ has_other_deployment() { grep '^# herd begin ' "$system_hosts_file" | grep -vxF 
 remove_agent() {
   local unit
   has_claim "$deployment" agent: || return 0
-  write_record "$deployment/drained" # its scheduler remembers that, should the host return
+  write_record "${path_of[drained_host]}" # its scheduler remembers that, should the host return
   for unit in mesos-slave.service mesos-agent.service nomad.service; do
     if systemctl is-enabled --quiet "$unit" 2>/dev/null; then
       systemctl disable --quiet --now "$unit"
     fi
     rm -f -- "$unit_directory/$unit.d/herd-firewall.conf"
   done
-  rm -rf -- "$state_root/agent" "$owners/$deployment/services/agent:"
+  remove_files agent
 }
 
 # A unit is recognized by its command, because the name of one deployment can be a prefix of another's.
 remove_units() {
-  local command="^ExecStart=$state_root/(tree|releases)/${deployment//./\\.}/" file unit
+  local command="^ExecStart=(${path_of[tree]%/*}|${path_of[releases]%/*})/${deployment//./\\.}/" file unit
   local -a files
   has_systemd || return 0
   mapfile -t files < <(grep -lsE -- "$command" "$unit_directory"/herd-*.service)
@@ -120,8 +120,8 @@ remove_units() {
 remove_certificates() {
   local path
   while read -r _ path; do
-    if [[ $path =~ ^"$state_root"/data/[^/.]+$ ]] && read_volume_file "$path" acme/lock '' >/dev/null; then
+    if [[ $path =~ ^"${path_of[storage]%/*}"/[^/.]+$ ]] && read_volume_file "$path" acme/lock '' >/dev/null; then
       rm -rf -- "$path/acme"
     fi
-  done < <(cat -- "$owners/$deployment"/volumes/* 2>/dev/null)
+  done < <(cat -- "${path_of[volumes]%/*}"/* 2>/dev/null)
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What Docker does not do for the containers of a deployment: it makes only one attempt to start a container whose disk
 # is missing, and with live-restore it stops none at shutdown. prepare/boot.sh installs the unit that runs this module.
-import common/files common/lists common/messages common/paths common/project
+import common/files common/lists common/messages common/paths
 import docker/containers host/ownership host/inventory host/records
 
 is_shutting_down() { [[ $(systemctl is-system-running) == stopping ]]; }
@@ -40,11 +40,11 @@ stop_at_shutdown() {
     fi
   done
 
-  (update_record "$deployment/stopped" "${running[@]}") || true # a full disk must not prevent the rest
+  (update_record "${path_of[shut_down]}" "${running[@]}") || true # a full disk must not prevent the rest
   for id in "${running[@]}"; do
     name=${container[$id.name]}
-    if [[ -d $state_root/jobs/$name ]]; then
-      write_durably "$state_root/jobs/$name/interrupted" 0644 "$id" || true
+    if [[ -d ${path_of[jobs]/<service>/$name} ]]; then
+      write_durably "${path_of[jobs]/<service>/$name}/interrupted" 0644 "$id" || true
     fi
     log "stopping $name"
     change_container stop "$name" || log_error "failed to stop $name" # the container has its own timeout
@@ -80,7 +80,7 @@ may_call_docker() { systemctl is-active --quiet docker.service && ! is_shutting_
 resume_containers() {
   local id status was_locked=''
   local -a ids stopped remaining=()
-  mapfile -t stopped < <(print_files "$owners/$deployment/stopped")
+  mapfile -t stopped < <(print_files "${path_of[shut_down]}")
   containers_in_order ids "$@"
   for id in "${ids[@]}"; do
     [[ ${container[$id.state]} == exited && ${container[$id.restart]:-no} != no ]] || continue
@@ -95,7 +95,7 @@ resume_containers() {
     fi
   done
   if ((${#stopped[@]} > 0)); then # otherwise a shutdown may have just written it
-    update_record "$deployment/stopped" "${remaining[@]}"
+    update_record "${path_of[shut_down]}" "${remaining[@]}"
   fi
   [[ -z $was_locked ]]
 }

@@ -4,21 +4,21 @@
 # Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
 # The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
-import common/files common/lists common/paths common/project docker/containers host/inventory host/records host/removal
+import common/files common/lists common/paths docker/containers host/inventory host/records host/removal
 import docker/flush
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {
   local successor_name=$1 id=$2
   local name=${container[$id.name]}
-  if [[ ! -e $owners/$deployment/adopted/$successor_name && $name != *.pre-herd ]]; then
-    write_record "$deployment/adopted/$successor_name" "$id $name ${container[$id.restart]} ${container[$id.state]}"
+  if [[ ! -e ${path_of[adopted]}/$successor_name && $name != *.pre-herd ]]; then
+    write_record "${path_of[adopted]}/$successor_name" "$id $name ${container[$id.restart]} ${container[$id.state]}"
   fi
 }
 
 # end_adoptions commit|restore|completed: `completed` commits only if every container has its successor.
 end_adoptions() {
-  local outcome=$1 records=$owners/$deployment/adopted
+  local outcome=$1 records=${path_of[adopted]}
   [[ -d $records ]] || return 0
   read_inventory || return 1
   case $outcome in
@@ -26,21 +26,21 @@ end_adoptions() {
     restore) restore_predecessors "$records"/* || return 1 ;;
   esac
   if [[ $outcome != restore ]]; then
-    write_record "$deployment/replaced" "$(print_predecessors)"
+    write_record "${path_of[replaced]}" "$(print_predecessors)"
   fi
   flush_host # the containers, before the records from which they could be restored
   rm -r -- "$records"
 }
 
 # Prints the ID of each container that an adoption has stopped.
-print_predecessors() { print_files "$owners/$deployment"/{replaced,adopted/*} | cut -d ' ' -f 1; }
+print_predecessors() { print_files "${path_of[replaced]}" "${path_of[adopted]}"/* | cut -d ' ' -f 1; }
 
 # has_all_successors RECORD...: a successor that is still on trial does not count.
 has_all_successors() {
   local file
   for file in "$@"; do
     is_listed "${file##*/}" "${service_of[@]}" || return 1
-    [[ ! -e $state_root/state/${file##*/}.adoption ]] || return 1
+    [[ ! -e ${path_of[adoption]/<service>/${file##*/}} ]] || return 1
   done
 }
 
@@ -89,7 +89,8 @@ remove_successor() {
       change_container stop "$id" && remove_container "${container[$id.name]}" || return 1
     fi
   done
-  rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"
+  rm -f -- "${path_of[adoption]/<service>/$name}" "${path_of[deployed]/<service>/$name}" \
+    "${path_of[former_release]/<service>/$name}"
 }
 
 # prune_adopted [NAME...]: removes these adopted containers, or all, if they can be pruned. Their volumes stay.
@@ -110,9 +111,9 @@ prune_adopted() {
 can_be_pruned() {
   local id=$1 name=${container[$1.name]} successor_id
   [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || return 1
-  [[ ! -e $owners/$deployment/adopted && ! -e $state_root/state/${name%.*}.adoption ]] || return 1
+  [[ ! -e ${path_of[adopted]} && ! -e ${path_of[adoption]/<service>/${name%.*}} ]] || return 1
   if is_unclaimed_predecessor "$name"; then
-    grep -qsxF -- "$id" "$owners/$deployment/replaced"
+    grep -qsxF -- "$id" "${path_of[replaced]}"
     return
   fi
 
@@ -135,8 +136,13 @@ remove_predecessors() {
       echo "removed the adopted container $name" >&2
     fi
   done
-  rm -rf -- "$owners/$deployment"/{replaced,adopted}
+  rm -rf -- "${path_of[replaced]}" "${path_of[adopted]}"
 }
 
 # is_unclaimed_predecessor NAME: tests for SERVICE.pre-herd, unless a deployment still has that service on this host.
-is_unclaimed_predecessor() { [[ $1 == *.pre-herd ]] && ! compgen -G "$owners/*/services/${1%.*}" >/dev/null; }
+is_unclaimed_predecessor() {
+  local -a claim_files
+  [[ $1 == *.pre-herd ]] || return 1
+  list_files claim_files claim '' "${1%.*}"
+  ((${#claim_files[@]} == 0))
+}

@@ -97,17 +97,18 @@ compare_unrecorded() {
 
 # Sets `unrecorded` from the releases and the containers on this host.
 find_unrecorded() {
-  local directory other link
-  for directory in "$state_root"/releases/*; do
+  local directory other link links
+  for directory in "${path_of[releases]%/*}"/*; do
     other=${directory##*/}
-    if [[ ! -d $directory/services ]] || has_history "$other"; then
+    links=${layout[deployed]/<deployment>/$other}
+    if [[ ! -d ${links%/*} ]] || has_history "$other"; then
       continue
     fi
     unrecorded+=("$other")
-    if [[ -d $state_root/tree/$other/slaves ]]; then
+    if [[ -d ${layout[tree]/<deployment>/$other}/slaves ]]; then
       unrecorded+=("$other agent:")
     fi
-    for link in "$directory"/services/*; do
+    for link in "${links%/*}"/*; do
       [[ -L $link ]] || continue
       unrecorded+=("$other ${link##*/}")
     done
@@ -146,12 +147,12 @@ find_unrecorded_containers() {
 
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
-  local -a own_claims=("$owners/$deployment"/services/*)
+  local -a own_claims=("${path_of[claim]%/*}"/*)
   ((${#other_owners[@]} <= 1)) || return 1
   if [[ -n ${other_owners[$deployment]-} ]]; then
     return 0
   fi
   # The records of a conflicting owner with another name replace this deployment's, which may still guard an old copy of
   # a volume.
-  [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"
+  [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "${path_of[volume_states]}"
 }

@@ -4,7 +4,7 @@
 # The record `contents/KEY` starts with the line "STATE KIND NAME STORAGE". STATE is `held` or `emptied`, and KIND is
 # `single`, `replicated` or `transient`. The line "count FILES BYTES" and a sample from list_volume.pl follow.
 # Once a volume is emptied, those stay until its files return or the record is deleted. compare_contents.awk decides.
-import common/files common/messages common/paths common/project
+import common/files common/messages common/paths
 import host/data host/records host/space host/storage host/volume_files host/volume_states
 
 readonly max_listing_seconds=30
@@ -16,7 +16,7 @@ declare -gA contents=()
 read_contents() {
   local key state kind name
   key=$(sha256sum <<<"$1")
-  contents=([file]=$owners/$deployment/contents/${key::16} [text]='')
+  contents=([file]=${path_of[contents]}/${key::16} [text]='')
   [[ -r ${contents[file]} ]] && contents[text]=$(<"${contents[file]}") || return 1
   read -r state kind name _ <<<"${contents[text]}"
   contents+=([state]=$state [kind]=$kind [name]=$name)

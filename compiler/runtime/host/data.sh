@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # Telling whether a mount holds data that must not be lost. "Storage" is a path on the host or the name of a Docker
 # volume.
-import common/paths common/project docker/volumes host/records
+import common/paths docker/volumes
 
 # recorded_volume_name SERVICE STORAGE: returns in REPLY the name that the storage had in the source, or `-` if it has
 # none or was declared to hold no data. Fails if the service has never written to it.
 recorded_volume_name() {
-  local file=$owners/$deployment/volumes/$1 storage=$2 name path
+  local file=${path_of[volumes]/<service>/$1} storage=$2 name path
   [[ -f $file ]] || return 1
   while read -r name path; do
     if [[ $path == "$storage" ]]; then
@@ -29,7 +29,7 @@ find_data() {
   fi
   if [[ $name == - ]]; then
     # The directories that herdc chooses for its own components can be regenerated.
-    [[ $storage != "$state_root"/data/* ]] || return 1
+    [[ $storage != "${path_of[storage]%/*}"/* ]] || return 1
     name=$storage
   fi
 

@@ -2,7 +2,7 @@
 # The Debian packages that herdc has held on this host, unlike those that the user has. All deployments share them.
 import common/apt common/files common/paths
 
-readonly holds_file=$state_root/held-packages
+readonly holds_file=${path_of[held_packages]}
 
 # record_hold PACKAGE
 record_hold() { write_durably "$holds_file" 0644 "$({ print_files "$holds_file" && echo "$1"; } | sort --unique)"; }

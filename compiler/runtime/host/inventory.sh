@@ -2,6 +2,7 @@
 # Which deployment and which service each container belongs to. The records decide that, because anyone who can build an
 # image or start a container can set labels.
 import common/project docker/client docker/containers docker/images docker/networks docker/volumes host/records
+import common/paths
 
 declare -gA owner_of=()   # the deployment of each container that has one, by ID
 declare -gA service_of=() # the service of each container of this deployment, by ID
@@ -32,7 +33,9 @@ reuse_inventory() {
 assign_owners() {
   local -A claim_of=() # "DEPLOYMENT/services/SERVICE" for each recorded ID or name
   local file entry id claim
-  for file in "$owners"/*/services/*; do
+  local -a claim_files
+  list_files claim_files claim
+  for file in "${claim_files[@]}"; do
     [[ -f ${file%/services/*}/history && -f $file ]] || continue
     while read -r entry; do
       [[ -n $entry ]] || continue

@@ -10,8 +10,6 @@
 # counts while this host does not know the ID: after a reinstallation or a restore, or if the file system has none.
 import common/paths host/volume_files
 
-readonly volume_index=$state_root/volumes
-
 # disk_id_of MOUNT_POINT: returns in REPLY an ID that does not depend on the numbers of the devices. Fails if the file
 # system has none, as with NFS. The inode tells the bind mounts of one file system apart, and the mounted path
 # its subvolumes, which all have the same inode in btrfs.
@@ -34,7 +32,7 @@ markers_of() {
   if ! mountpoint -q -- "$path"; then
     marker_files=("${path%/*}/.${path##*/}.herd-volume")
   elif disk_id_of "$path"; then
-    marker_files=("$volume_index/.disks/$REPLY" "$path/.herd-volume")
+    marker_files=("${path_of[disk_markers]}/$REPLY" "$path/.herd-volume")
   else
     marker_files=("$path/.herd-volume")
   fi

@@ -10,7 +10,7 @@ import common/files common/lists common/paths host/names
 # read_moved_names ARRAY_NAME CLIENT RELEASE: fills an array with the entries that override the script in RELEASE.
 read_moved_names() {
   local -n overriding=$1
-  local file=$state_root/state/$2.moved release=$3
+  local file=${path_of[moved_names]/<service>/$2} release=$3
   local -a lines=()
   overriding=()
   if [[ -r $file ]]; then
@@ -42,7 +42,7 @@ record_moved_names() {
   shift 2
   read_moved_names entries "$client" "$release"
   drop_entries entries "$@"
-  write_durably "$state_root/state/$client.moved" 0644 "$(printf '%s\n' "$release" "${entries[@]}" "$@")"
+  write_durably "${path_of[moved_names]/<service>/$client}" 0644 "$(printf '%s\n' "$release" "${entries[@]}" "$@")"
 }
 
 # forget_moved_names CLIENT RELEASE: ends the overrides of a release that is deployed again, and so is up to date.
@@ -50,14 +50,14 @@ forget_moved_names() {
   local -a entries
   read_moved_names entries "$1" "$2"
   if ((${#entries[@]} > 0)); then
-    rm -- "$state_root/state/$1.moved"
+    rm -- "${path_of[moved_names]/<service>/$1}"
   fi
 }
 
 # redirect_names CLIENT NAME:[ADDRESS]...: changes only these names in the /etc/hosts of a client.
 redirect_names() {
   local client=$1 line entry text=''
-  local file=$names_root/$client
+  local file=${path_of[names]/<service>/$client}
   shift
   own_names "$file"
   while IFS= read -r line; do

@@ -5,7 +5,6 @@
 # directory that only root can enter: the container could turn it into a setuid program.
 import common/files common/paths
 
-readonly names_root=$state_root/hosts
 readonly host_names_marker='# The rest is the /etc/hosts of the host.'
 readonly max_added_names_bytes=65536
 
@@ -21,32 +20,33 @@ with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(<"$system_hosts_f
 # is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
 is_names_copy_intact() {
   local sizes
-  sizes=$(stat --format=%s -- "$names_root/$1" "$mounted_names_root/$1" 2>/dev/null) || return 1
+  sizes=$(stat --format=%s -- "${path_of[names]/<service>/$1}" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) ||
+    return 1
   ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
 }
 
 # set_names SERVICE TEXT: changes the file and its copy. The copy keeps the lines that the container has added.
 set_names() {
-  local file=$names_root/$1 text=$2 added=''
+  local file=${path_of[names]/<service>/$1} text=$2 added=''
   if is_names_copy_intact "$1"; then
-    added=$(head --bytes=16M -- "$mounted_names_root/$1" | tr -d '\0' |
+    added=$(head --bytes=16M -- "${path_of[mounted_names]/<service>/$1}" | tr -d '\0' |
       grep -avxF -f "$file" -f <(printf '%s\n' "$text")) || true
   fi
   write_names_copy "$1" "$text${added:+$'\n'}$added" &&
-    install -d -m 0755 -- "$names_root" &&
+    install -d -m 0755 -- "${file%/*}" &&
     (umask 022 && overwrite "$file" "$text")
 }
 
 # write_names_copy SERVICE TEXT
 write_names_copy() {
-  local copy=$mounted_names_root/$1
-  make_state_directory "${mounted_names_root##*/}" && overwrite "$copy" "$2" && chmod 0644 -- "$copy"
+  local copy=${path_of[mounted_names]/<service>/$1}
+  make_state_directory mounted_names && overwrite "$copy" "$2" && chmod 0644 -- "$copy"
 }
 
 # Updates the files after the host's /etc/hosts has changed.
 refresh_host_names() {
   local file
-  for file in "$names_root"/*; do
+  for file in "${path_of[names]%/*}"/*; do
     if grep -qsxF -- "$host_names_marker" "$file"; then
       own_names "$file"
       set_names "${file##*/}" "$(with_host_names "$REPLY")"

@@ -36,13 +36,16 @@ require_ownership() {
 read_own_history() {
   owner_history=("$deployment $host $identity")
   if owns; then
-    mapfile -t owner_history <"$owners/$deployment/history"
+    mapfile -t owner_history <"${path_of[history]}"
   fi
   first_name=${owner_history[0]%% *}
 }
 
 # lock_file_of SERVICE: returns in REPLY the file that a script locks while it changes that service.
-lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
+lock_file_of() {
+  REPLY=${layout[service_lock]/<deployment>/$first_name}
+  REPLY=${REPLY/<service>/$1}
+}
 
 # Timers and the boot unit run the previous owner's release until a deployment replaces it. If this script is in such a
 # release, this function makes it act for the conflicting owner that has taken over. Otherwise it fails.
@@ -50,9 +53,9 @@ follow_successor() {
   local other_owner
   local -a lines
   for other_owner in "${!other_owners[@]}"; do
-    [[ $generated_directory/.. -ef $state_root/releases/$other_owner ]] || continue
+    [[ $generated_directory/.. -ef ${layout[releases]/<deployment>/$other_owner} ]] || continue
     has_history "$other_owner" || continue
-    mapfile -t lines <"$owners/$other_owner/history"
+    mapfile -t lines <"${layout[history]/<deployment>/$other_owner}"
     if is_listed "$deployment $host $identity" "${lines[@]}"; then
       set_project "$other_owner" "$identity"
       successor=${lines[-1]}
@@ -73,11 +76,12 @@ claim() {
     lock_records
     require_ownership "$@" # again, because another deployment may have held the lock
     if ! owns; then
-      write_record "$deployment/history" "$deployment $host $identity"
+      write_record "${path_of[history]}" "$deployment $host $identity"
     fi
+    record_layout_version || die "$could_not_run" "cannot write ${path_of[version]}"
     for name in "$@"; do
       if ! has_claim "$deployment" "$name"; then
-        write_record "$deployment/services/$name"
+        write_record "${path_of[claim]/<service>/$name}"
       fi
     done
   )

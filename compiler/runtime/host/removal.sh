@@ -3,10 +3,10 @@
 #
 # The logs of a service are the files /var/lib/herd/logs/DEPLOYMENT/SERVICE/TIME-ID, which deploy/show_logs.sh reads.
 # Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full.
-import common/messages common/paths common/project common/untrusted docker/answers docker/client docker/containers
+import common/messages common/paths common/untrusted docker/answers docker/client docker/containers
 import host/inventory host/records
 
-readonly kept_logs_root=$state_root/logs
+readonly kept_logs_root=${layout[logs]%/*}
 readonly max_logs=10 # for each service
 readonly max_log_lines=10000
 readonly max_log_bytes=$((1 << 20))
@@ -26,7 +26,7 @@ remove_container() {
 keep_log() {
   local name=$1 id=${container_named[$1]-} directory
   [[ -n $id && -n ${service_of[$id]-} && ${container[$id.state]} != created ]] || return 0
-  directory=$kept_logs_root/$deployment/${service_of[$id]}
+  directory=${path_of[logs]}/${service_of[$id]}
   if compgen -G "$directory/*-$id" >/dev/null; then
     return 0
   fi

@@ -2,7 +2,7 @@
 # Taking over a conflicting owner's services; see conflicts.sh. No container is touched. The new owner's line of the
 # history is written last, so an interrupted take-over can be repeated.
 import common/files common/messages common/paths common/project common/this_host
-import docker/client host/conflicts host/records
+import docker/client host/conflicts host/lifetimes host/records
 
 readonly lock_minutes=30 # after which an idle deployment lock expires
 readonly cannot_merge='a take-over cannot merge deployments, so remove the service from one of them first'
@@ -18,7 +18,7 @@ take_over_host() (
   [[ -n $conflict ]] || exit 0
   can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
   for other_owner in "${!other_owners[@]}"; do
-    lock_file=$run_root/$other_owner.deployment
+    lock_file=${layout[deployment_lock]/<deployment>/$other_owner}
     if [[ $other_owner != "$deployment" ]] && is_lock_active "$lock_file"; then
       die "$could_not_run" "a deployment of $other_owner is in progress; if it has ended, delete $lock_file"
     fi
@@ -27,13 +27,14 @@ take_over_host() (
   move_records
   if present_owner "$deployment" && [[ $REPLY != "$deployment "* ]]; then
     old_name=${REPLY%% *}
-    move_releases "$old_name"
+    move_files "$old_name"
     move_units "$old_name"
     move_hosts_block "$old_name"
     move_firewall_clients "$old_name"
     sync --file-system "$state_root" "$system_root/etc"
   fi
   append_owner
+  record_layout_version || die "$could_not_run" "cannot write ${path_of[version]}"
 )
 
 # Ends the history with this deployment's line.
@@ -42,9 +43,9 @@ append_owner() {
   if is_recorded_owner; then
     return 0
   elif has_history "$deployment"; then
-    mapfile -t lines <"$owners/$deployment/history"
+    mapfile -t lines <"${path_of[history]}"
   fi
-  write_record "$deployment/history" "${lines[@]}" "$deployment $host $identity"
+  write_record "${path_of[history]}" "${lines[@]}" "$deployment $host $identity"
 }
 
 # Gives the records of the conflicting owner, if there is one, the name of this deployment.
@@ -53,8 +54,8 @@ move_records() {
   for other_owner in "${!other_owners[@]}"; do
     record_unrecorded "$other_owner"
     if [[ $other_owner != "$deployment" ]]; then
-      rm -rf -- "${owners:?}/$deployment" # it has no services
-      mv -T -- "$owners/$other_owner" "$owners/$deployment"
+      rm -rf -- "${path_of[records]}" # it has no services
+      mv -T -- "${layout[records]/<deployment>/$other_owner}" "${path_of[records]}"
     fi
   done
 }
@@ -73,57 +74,34 @@ record_unrecorded() {
     fi
   done
   if ! has_history "$other_owner"; then
-    write_record "$other_owner/history" "$other_owner $host $other_owner::unknown"
+    write_record "${layout[history]/<deployment>/$other_owner}" "$other_owner $host $other_owner::unknown"
   fi
 }
 
 # record_service DEPLOYMENT SERVICE ID CONTAINER: adds a container, if ID is not empty, and the volumes of its service.
 record_service() {
   local other=$1 name=$2 id=$3 container_name=$4
+  local claim_file=${layout[claim]/<deployment>/$other} volumes_file=${layout[volumes]/<deployment>/$other}
   local -a lines=()
   if has_claim "$other" "$name"; then
-    mapfile -t lines <"$owners/$other/services/$name"
+    mapfile -t lines <"${claim_file/<service>/$name}"
   fi
-  if [[ -d $state_root/jobs/$name ]]; then
+  if [[ -d ${path_of[jobs]/<service>/$name} ]]; then
     lines+=("$container_name") # until it is deployed again, its timer creates containers without recording their IDs
   fi
-  write_record "$other/services/$name" "${lines[@]}" "$id"
+  write_record "${claim_file/<service>/$name}" "${lines[@]}" "$id"
 
-  if [[ -f $state_root/volumes/$name && ! -e $owners/$other/volumes/$name ]]; then
-    mapfile -t lines <"$state_root/volumes/$name"
-    write_record "$other/volumes/$name" "${lines[@]/#/- }"
+  if [[ -f ${path_of[known_volumes]/<service>/$name} && ! -e ${volumes_file/<service>/$name} ]]; then
+    mapfile -t lines <"${path_of[known_volumes]/<service>/$name}"
+    write_record "${volumes_file/<service>/$name}" "${lines[@]/#/- }"
   fi
-}
-
-# move_releases OLD_NAME
-move_releases() {
-  local old_name=$1 path target suffix
-  local old=$state_root/releases/$old_name new=$state_root/releases/$deployment
-  if [[ -d $old ]]; then
-    rm -rf -- "$new"
-    mv -T -- "$old" "$new"
-  fi
-  if [[ -L $state_root/tree/$old_name ]]; then
-    mv -T -- "$state_root/tree/$old_name" "$state_root/tree/$deployment"
-  fi
-
-  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/{services,former}/*; do
-    if target=$(readlink -- "$path") && [[ $target == "$old"/* ]]; then
-      replace_link "$new${target#"$old"}" "$path"
-    fi
-  done
-  for suffix in drained drained.next drained.watched drained.surge; do
-    if [[ -e $run_root/$old_name.$suffix ]]; then
-      mv -T -- "$run_root/$old_name.$suffix" "$run_root/$deployment.$suffix"
-    fi
-  done
 }
 
 # move_units OLD_NAME: renames the boot unit, and points it and the other units to the moved releases. A unit is
 # recognized by its command, because the name of one deployment can be a prefix of another's.
 move_units() {
   local old_name=$1 unit text
-  local command="^(Exec(Start|Stop)=$state_root/(tree|releases))/${old_name//./\\.}/"
+  local command="^(Exec(Start|Stop)=(${path_of[tree]%/*}|${path_of[releases]%/*}))/${old_name//./\\.}/"
   for unit in "$unit_directory"/herd-*.service; do
     grep -qsE -- "$command" "$unit" || continue
     text=$(sed -E "s#$command#\\1/$deployment/#" "$unit")
@@ -168,7 +146,7 @@ move_hosts_block() {
 # the same addresses, so nothing needs to be loaded. See load_firewall.sh.
 move_firewall_clients() {
   local pattern="^@${1//./\\.} " file
-  for file in "$system_root"/etc/herd/firewall/*.rules*; do
+  for file in "${path_of[firewall]}"/*.rules*; do
     if grep -qs -- "$pattern" "$file"; then
       write_durably "$file" 0644 "$(sed "s/$pattern/@$deployment /" "$file")"
     fi

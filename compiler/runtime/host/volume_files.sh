@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Files in directories that a container can write to. It can put a link, a FIFO or a device there at any time, so no
 # other module opens such a file.
-import common/files common/messages common/untrusted host/records
+import common/files common/messages common/paths common/untrusted
 
 # has_entry PATH: tests whether a directory has an entry of any type, which may be a broken link.
 has_entry() { [[ -L $1 || -e $1 ]]; }
@@ -52,6 +52,8 @@ require_no_escape() {
 # require_confined_link LINK: exits if a link, whose directory is canonical, is in a volume and leads out of it.
 require_confined_link() {
   local link=$1 storage
+  local -a volume_records
+  list_files volume_records volumes
   while read -r _ storage; do
     [[ $storage == /* ]] || continue
     storage=$(realpath --canonicalize-missing -- "$storage")
@@ -59,5 +61,5 @@ require_confined_link() {
       die "$could_not_run" "$link is a link that leads out of the volume $storage, so a container may have planted" \
         "it; nothing was changed. Remove it, or declare its target instead"
     fi
-  done < <(cat -- "$owners"/*/volumes/* 2>/dev/null)
+  done < <(print_files /dev/null "${volume_records[@]}")
 }

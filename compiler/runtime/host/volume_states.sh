@@ -8,7 +8,7 @@
 #   complete   It has all data of `peer_storage` on the host in `peers`. No client has had access yet.
 #   old        Its data has moved to that place. Nothing may start on it.
 #   restored   It is in use. The hosts in `peers` were lost before its restore, and do not know of that yet.
-import common/lists common/messages common/paths common/project host/records
+import common/lists common/messages common/paths host/records
 
 # The storage of each line, and its fields as ${state_of[STORAGE.FIELD]}. `name` is that of the volume, `service` is one
 # that writes to it, and `peers` is separated by commas. An unused field is `-`.
@@ -18,7 +18,7 @@ readonly state_fields=(state name service peers peer_storage)
 
 # Sets the variables above.
 read_volume_states() {
-  local file=$owners/$deployment/states
+  local file=${path_of[volume_states]}
   local -a words
   marked_storage=() state_of=()
   [[ -f $file ]] || return 0
@@ -65,7 +65,7 @@ save_volume_states() {
     done
     lines+=("$line")
   done
-  write_record "$deployment/states" "${lines[@]}"
+  write_record "${path_of[volume_states]}" "${lines[@]}"
 }
 
 # has_state STORAGE STATE...: tests whether a storage is in one of the states. They must have been read.
@@ -86,16 +86,16 @@ is_part_of() {
 # freeze_storage STORAGE...: freezes these volumes, and no others. The caller must hold the deployment lock.
 freeze_storage() {
   local token
-  read -r token _ <"$run_root/$deployment.deployment"
-  printf '%s\n' "$token" "$@" >"$run_root/$deployment.frozen"
+  read -r token _ <"${path_of[deployment_lock]}"
+  printf '%s\n' "$token" "$@" >"${path_of[frozen_volumes]}"
 }
 
 # is_frozen STORAGE: tests whether the holder of the deployment lock has frozen it, or a directory above it.
 is_frozen() {
   local token whole
   local -a lines
-  [[ -f $run_root/$deployment.frozen ]] && read -r token _ 2>/dev/null <"$run_root/$deployment.deployment" || return 1
-  mapfile -t lines <"$run_root/$deployment.frozen"
+  [[ -f ${path_of[frozen_volumes]} ]] && read -r token _ 2>/dev/null <"${path_of[deployment_lock]}" || return 1
+  mapfile -t lines <"${path_of[frozen_volumes]}"
   [[ ${lines[0]-} == "$token" ]] || return 1
   for whole in "${lines[@]:1}"; do
     if is_part_of "$1" "$whole"; then

@@ -49,8 +49,10 @@ gc_main() {
 
 find_neighbors() {
   local history
-  for history in "$state_root"/owners/*/history; do
-    if [[ -e $history && $(<"$history") != *" $identity" ]]; then
+  local -a histories
+  list_files histories history
+  for history in "${histories[@]}"; do
+    if [[ $(<"$history") != *" $identity" ]]; then
       neighbor_records+=("${history%/*}")
     fi
   done
@@ -59,9 +61,14 @@ find_neighbors() {
 # state/SERVICE.images lists the images that a service has run, the newest first.
 keep_images_of_services() {
   local file name text id neighbor
-  local -a ids
-  for file in "$state_root"/state/*.images; do
-    [[ -e $file ]] || continue
+  local -a ids files
+  if [[ -r ${path_of[former_images]} ]]; then
+    for id in $(<"${path_of[former_images]}"); do
+      has_run_here[$id]=yes
+    done
+  fi
+  list_files files images
+  for file in "${files[@]}"; do
     text=$(cat -- "$file") || die "$could_not_run" "cannot read $file; run this script as root"
     read -r -d '' -a ids <<<"$text" || true # there is no delimiter to find
     for id in "${ids[@]}"; do

@@ -21,7 +21,7 @@ job_key=''         # a hash of what the job does; a job without a schedule runs 
 job_description='' # the contents for the file `definition`
 
 # Sets `job_directory`.
-locate_job() { job_directory=$state_root/jobs/$service; }
+locate_job() { job_directory=${path_of[jobs]/<service>/$service}; }
 
 # Sets `job_key` and `job_description`. The desired state must have been loaded.
 describe_job() {
@@ -54,6 +54,6 @@ print_job_identity() {
 # write_job_file NAME TEXT
 write_job_file() {
   local file=$job_directory/$1
-  { make_state_directory jobs && make_state_directory "jobs/$service" && write_durably "$file" 0644 "$2"; } ||
-    die "$failed" "cannot write $file"
+  { make_state_directory jobs && make_private_directory "$job_directory" &&
+    write_durably "$file" 0644 "$2"; } || die "$failed" "cannot write $file"
 }

@@ -175,7 +175,7 @@ await_earlier_run() {
 
 install_job() {
   update_job_inputs
-  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the job's image"
+  record_image || log_error "cannot write to ${path_of[state]%/*}: a cleanup may remove the job's image"
   if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
     create_job_container # through its container, --prune finds a job that has never run
   fi
@@ -197,7 +197,7 @@ update_job_access() {
 }
 
 update_job_inputs() {
-  if find_input_changes || [[ -z $desired_inputs && -e $state_root/state/$service ]]; then
+  if find_input_changes || [[ -z $desired_inputs && -e ${path_of[state]/<service>/$service} ]]; then
     prepare_network # for the validation of the files
     stage_inputs
     install_inputs

@@ -9,7 +9,8 @@ run_lock='' # the file descriptor of the lock that is held during a run
 
 # lock_run wait|refuse: takes that lock. If a run is in progress, waits for it, or exits with status 3.
 lock_run() {
-  exec {run_lock}>"$run_root/$first_name-$service.running"
+  local file=${layout[job_lock]/<deployment>/$first_name}
+  exec {run_lock}>"${file/<service>/$service}"
   if flock --nonblock "$run_lock"; then
     if exists "$service" && is_running "${id_of[$service]}"; then
       forget_details "${id_of[$service]}" # its run may have ended since it was inspected

@@ -21,11 +21,11 @@ unit_file() {
 # Returns in REPLY a path of this script that stays valid across deployments. machines/deploy.sh links each job to the
 # release that deployed it. Without it, prepare.sh links the generated directory.
 installed_script() {
-  local links=$state_root/releases/$deployment/services
+  local links=${path_of[deployed]%/*}
   if [[ -n ${HERD_RELEASE-} || $generated_directory/../services -ef $links ]]; then
     REPLY=$links/$service/core/$service.sh
   else
-    REPLY=$state_root/tree/$deployment/core/$service.sh
+    REPLY=${path_of[tree]}/core/$service.sh
   fi
 }
 

@@ -41,7 +41,7 @@ credential() {
   local secret=$1 service=${2-$scheduler} path
   [[ $secret != - ]] || return 0
   for path in "${secret_files[$secret]-}" "${HERD_SECRETS:+$HERD_SECRETS/$secret}" \
-    "$state_root"/{,env-}secrets/"$service/$secret"; do
+    "${path_of[secrets]/<service>/$service}/$secret" "${path_of['env-secrets']/<service>/$service}/$secret"; do
     if [[ -r $path ]]; then
       printf '%s\n' "$path"
       return 0

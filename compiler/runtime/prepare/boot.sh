@@ -46,7 +46,7 @@ Before=docker.service mesos-agent.service mesos-slave.service nomad.service
 
 [Service]
 Type=oneshot
-ExecStart=$state_root/tree/$deployment/machines/$1/prepare.sh --names
+ExecStart=${path_of[tree]}/machines/$1/prepare.sh --names
 
 [Install]
 WantedBy=multi-user.target
@@ -70,7 +70,7 @@ prepare_watcher() {
 # print_watcher_unit GROUP BOOT_UNIT: systemd stops units in reverse order, so the boot unit has ended before this one
 # stops, and Docker and the network are still there. It does not require Docker, whose restart would then restart it.
 print_watcher_unit() {
-  local script=$state_root/tree/$deployment/core/$1-up.sh
+  local script=${path_of[tree]}/core/$1-up.sh
   cat <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
@@ -93,7 +93,7 @@ END
 }
 
 link_generated_directory() {
-  local link=$state_root/tree/$deployment
+  local link=${path_of[tree]}
   [[ -z ${HERD_RELEASE-} ]] || return 0 # machines/deploy.sh sets this variable, and manages the link itself
   [[ $(readlink -- "$link") != "$generated_directory" ]] || return 0
   begin_change "update in place: $link, the link from which the services of $deployment start at boot" || return 0

@@ -2,7 +2,7 @@
 # Making new log limits take effect. dockerd applies them only at startup, and not on a reload.
 import common/files common/paths prepare/dockerd prepare/steps
 
-readonly unlimited_logs_file=$run_root/unbounded # has the PID of a dockerd that runs without the limits
+readonly unlimited_logs_file=${path_of[unlimited_logs]} # has the PID of a dockerd that runs without the limits
 
 record_unlimited_logs() {
   mkdir -p -- "$run_root"

@@ -121,7 +121,7 @@ prepare_builder() {
 # Only updates /etc/hosts. At boot, all deployments of the host do that at once.
 prepare_names() {
   mkdir -p -- "$run_root"
-  exec 8>"$run_root/hosts.lock"
+  exec 8>"${path_of[hosts_lock]}"
   flock 8
   prepare_hosts_file
 }

@@ -46,7 +46,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 Environment=HERD_HOST=$host
-ExecStart=$state_root/tree/$deployment/machines/$1/report.sh
+ExecStart=${path_of[tree]}/machines/$1/report.sh
 TimeoutStartSec=10min
 SyslogLevel=notice
 LogLevelMax=notice

@@ -3,7 +3,7 @@
 #
 # Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
 # keeps those of its first container instead. They are recorded, because that container may be removed.
-import common/messages common/project docker/containers docker/volumes host/records host/volume_states
+import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
 import service/adoptable service/containers service/definition service/options service/phase service/settings
 
 # The results of find_anonymous_volumes, by the path in the container.
@@ -69,7 +69,7 @@ read_anonymous_mounts() {
 # read_anonymous_record NAMES: fills an associative array, by target, from the record.
 read_anonymous_record() {
   local -n recorded_at=$1
-  local file=$owners/$deployment/anonymous/$service name target
+  local file=${path_of[anonymous_volumes]/<service>/$service} name target
   [[ -f $file ]] || return 0
   while read -r name target; do
     if ! is_anonymous "$name" || [[ -z $target ]]; then
@@ -106,5 +106,5 @@ write_anonymous_record() {
     [[ $target != *$'\n'* ]] || continue
     lines+=("${volume_names[$target]} $target")
   done
-  update_record "$deployment/anonymous/$service" "${lines[@]}"
+  update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Services that run once, such as one that initializes a volume. They declare `completes`.
-import common/project docker/containers host/records
+import common/paths docker/containers
 import service/containers service/phase service/settings service/stop
 
 may_complete() { [[ -n $completes ]]; }
@@ -9,7 +9,7 @@ may_complete() { [[ -n $completes ]]; }
 has_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
 
 # Tests for an unfinished adoption of a container that was running, so that its successor must keep running too.
-is_adopting_running_container() { grep -qs ' running$' "$owners/$deployment/adopted/$service"; }
+is_adopting_running_container() { grep -qs ' running$' "${path_of[adopted]}/$service"; }
 
 # Tests whether the container that is being replaced has completed, so that its successor is expected to.
 has_previous_completed() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
-import common/lists common/messages common/outcomes common/project common/report common/this_host
-import docker/containers host/contents host/data host/records
+import common/lists common/messages common/outcomes common/paths common/report common/this_host
+import docker/containers host/contents host/data
 import service/changes service/containers service/options service/settings service/volumes
 
 # is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
@@ -39,7 +39,7 @@ is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volu
 # Reports the check `data` for each volume that the service has written to, and updates its record.
 check_volume_contents() {
   local i message
-  [[ -O $owners/$deployment ]] || return 0 # only root can read the volumes and their records
+  [[ -O ${path_of[records]} ]] || return 0 # only root can read the volumes and their records
   for i in "${!volume_storage[@]}"; do
     { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
     record_volume "$i"

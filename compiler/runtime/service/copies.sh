@@ -25,7 +25,7 @@ remove_copies() {
   local kind
   local -a directories=()
   for kind in "${all_kinds[@]}"; do
-    directories+=("$state_root/$kind/${service:?}$1")
+    directories+=("${path_of[$kind]/<service>/${service:?}}$1")
   done
   rm -rf -- "${directories[@]}"
 }
@@ -37,9 +37,9 @@ stage_inputs() {
   local kind i uid=''
   has_inputs || return 0
   for kind in $(used_kinds); do
-    rm -rf -- "$state_root/$kind/$service.next"
+    rm -rf -- "${path_of[$kind]/<service>/$service}.next"
     make_state_directory "$kind"
-    install -d -m 0755 -- "$state_root/$kind/$service"{,.next} # any user in the container can list it
+    install -d -m 0755 -- "${path_of[$kind]/<service>/$service}"{,.next} # any user in the container can list it
   done
 
   for i in "${!input_sources[@]}"; do
@@ -60,9 +60,9 @@ flush_staged_inputs() {
   local kind
   local -a paths=()
   for kind in $(used_kinds); do
-    paths+=("$state_root/$kind/$service.next")
+    paths+=("${path_of[$kind]/<service>/$service}.next")
   done
-  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to $state_root/state"
+  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to ${path_of[state]%/*}"
   staged_digests_file
   flush_trees "${paths[@]}" "$REPLY"
 }
@@ -77,7 +77,7 @@ is_private_input() {
 # stage_input INDEX UID: UID is that of the container's user.
 stage_input() {
   local index=$1 uid=$2 kind=${input_kinds[$1]} source=${input_sources[$1]} owner mode
-  local copy=$state_root/$kind/$service.next/${input_names[index]}
+  local copy=${path_of[$kind]/<service>/$service}.next/${input_names[index]}
   if [[ $kind == env-secrets ]]; then
     install -m 0400 -- "$source" "$copy"
   elif is_template "$index"; then
@@ -115,7 +115,7 @@ stage_mount_points() {
 # stage_mount_point TARGET SOURCE
 stage_mount_point() {
   local target=$1 source=$2 mount
-  local point=$state_root/config/$service.next${target#"$config_directory"}
+  local point=${path_of[config]/<service>/$service}.next${target#"$config_directory"}
   for mount in "${config_mounts[@]}"; do
     [[ $target == "$config_directory$mount"/* && ! -e $point ]] || continue
     if [[ -f $source ]]; then
@@ -129,7 +129,7 @@ stage_mount_point() {
 # Creates empty sources for new mounts. Docker requires them when it creates a container, which happens before the
 # files are installed.
 reserve_mounts() {
-  local mount copies=$state_root/config/$service
+  local mount copies=${path_of[config]/<service>/$service}
   ((${#config_files[@]} > 0)) || return 0
   for mount in "${config_mounts[@]}"; do
     if [[ -e $copies$mount ]]; then
@@ -144,7 +144,7 @@ reserve_mounts() {
 
 # Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
-  local output mount staged=$state_root/config/$service.next
+  local output mount staged=${path_of[config]/<service>/$service}.next
   local -a words=(--rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]/#/--add-host=}") # programs such as nginx resolve names while validating
@@ -153,7 +153,7 @@ validate_inputs() {
   for mount in "${config_mounts[@]}"; do
     words+=("--mount=type=bind,source=$staged$mount,target=$config_directory$mount,readonly")
   done
-  words+=("--mount=type=bind,source=$state_root/secrets/$service.next,target=/run/secrets,readonly")
+  words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$service}.next,target=/run/secrets,readonly")
   words+=("--entrypoint=${config_validate[0]}" "$image_to_run" "${config_validate[@]:1}")
 
   if ! output=$(container_message "$command_seconds" run "${words[@]}"); then
@@ -171,7 +171,7 @@ install_inputs() {
   local kind copies
   has_inputs || return 0
   for kind in $(used_kinds); do
-    copies=$state_root/$kind/$service
+    copies=${path_of[$kind]/<service>/$service}
     if [[ ! -d $copies.prev ]]; then
       rm -rf -- "$copies.aside"
       cp -a -- "$copies" "$copies.aside"
@@ -186,19 +186,19 @@ install_inputs() {
 # Keeps the installed files for good. Deletes the backup, and the copies that the service no longer uses.
 commit_inputs() {
   local kind used
-  has_inputs || [[ -e $state_root/state/$service ]] || return 0
+  has_inputs || [[ -e ${path_of[state]/<service>/$service} ]] || return 0
   { record_inputs && staged_digests_file && rm -f -- "$REPLY"; } ||
-    log_error "cannot write to $state_root/state: the next run will treat these files as changed"
+    log_error "cannot write to ${path_of[state]%/*}: the next run will treat these files as changed"
   remove_copies .prev
 
   used=$(used_kinds)
   for kind in "${all_kinds[@]}"; do
     if [[ $'\n'$used$'\n' != *$'\n'$kind$'\n'* ]]; then
-      rm -rf -- "$state_root/$kind/${service:?}"
+      rm -rf -- "${path_of[$kind]/<service>/${service:?}}"
     fi
   done
   if ! has_inputs; then
-    rm -f -- "$state_root/state/$service"
+    rm -f -- "${path_of[state]/<service>/$service}"
   fi
 }
 
@@ -210,7 +210,7 @@ restore_inputs() {
   log_error "restoring the previous files"
   remove_copies .next || log_error "cannot remove the staged files of $service"
   for kind in "${all_kinds[@]}"; do
-    copies=$state_root/$kind/$service
+    copies=${path_of[$kind]/<service>/$service}
     [[ -d $copies.prev ]] || continue
     if sync_files "$copies.prev" "$copies"; then
       remove_backup "$copies" || log_error "cannot remove the backup of $copies"
@@ -257,7 +257,7 @@ sync_files() (
 is_unit() {
   local entry
   for entry in "${config_files[@]}"; do
-    if [[ $entry == */ && $1/ == "$state_root/config/$service/${entry#*/}" ]]; then
+    if [[ $entry == */ && $1/ == "${path_of[config]/<service>/$service}/${entry#*/}" ]]; then
       return 0
     fi
   done
@@ -282,7 +282,7 @@ sync_file() {
     rm -rf -- "$to" || return 1
   fi
   for mount in "${config_mounts[@]}"; do
-    [[ -n $mount && $to == "$state_root/config/$service$mount" && -f $to ]] || continue
+    [[ -n $mount && $to == "${path_of[config]/<service>/$service}$mount" && -f $to ]] || continue
     cmp --silent -- "$from" "$to" || cp -- "$from" "$to" || return 1
     chown --reference="$from" -- "$to" && chmod --reference="$from" -- "$to" || return 1
     return 0

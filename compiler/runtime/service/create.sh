@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import service/containers service/description service/image service/isolation service/names service/network
+import common/paths service/containers service/description service/image service/isolation service/names service/network
 import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
@@ -64,7 +64,7 @@ record_containers() {
       entries+=("$id")
     fi
   done
-  write_record "$deployment/services/$service" "${entries[@]}"
+  write_record "${path_of[claim]/<service>/$service}" "${entries[@]}"
 }
 
 # create_with_exec_check NAME ARG...: like `docker create`, with `health_command` as the health check.

@@ -8,11 +8,11 @@
 import common/messages common/paths service/settings
 
 # staged_digests_file: returns its path in REPLY.
-staged_digests_file() { REPLY=$state_root/state/$service.staged; }
+staged_digests_file() { REPLY=${path_of[state]/<service>/$service}.staged; }
 
 # record_staged_digests LINES: adds these lines and the recorded ones to state/SERVICE.staged, without flushing it.
 record_staged_digests() {
-  local lines=$1 recorded=$state_root/state/$service
+  local lines=$1 recorded=${path_of[state]/<service>/$service}
   if [[ -r $recorded ]]; then
     lines+=$'\n'$(<"$recorded")
   fi
@@ -24,11 +24,12 @@ record_staged_digests() {
 # that salted digest. A copy without any recorded digest passes.
 is_damaged_copy() {
   local source=$1 present=${2%%,*} file kind name digest has_digest=''
-  [[ $source == "$state_root"/@(secrets|env-secrets)/"$service"/* && -f $source ]] || return 1
-  for file in "$state_root/state/$service"{,.staged}; do
+  local secrets=${path_of[secrets]/<service>/$service} env_secrets=${path_of['env-secrets']/<service>/$service}
+  [[ $source == @("$secrets"|"$env_secrets")/* && -f $source ]] || return 1
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     [[ -r $file ]] || continue
     while read -r kind name digest _; do
-      [[ $source == "$state_root/$kind/$service/$name" ]] || continue
+      [[ $source == "${path_of[$kind]/<service>/$service}/$name" ]] || continue
       [[ ${digest%%,*} != "$present" ]] || return 1
       has_digest=yes
     done <"$file"

@@ -304,14 +304,15 @@ has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_s
 
 # is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
 is_installed_secret() {
-  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f $state_root/$1/$service/$2 ]]
+  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f ${path_of[$1]/<service>/$service}/$2 ]]
 }
 
 # is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
 # host has a copy of it.
 is_installed_config() {
   local name=${input_names[$2]}
-  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" && -f $state_root/config/$service/$name ]]
+  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" ]] &&
+    [[ -f ${path_of[config]/<service>/$service}/$name ]]
 }
 
 # die_of_init_change SUBJECT

@@ -51,7 +51,7 @@ add_flag() {
       flag=--network=$value
       ;;
     --add-host=*) host_entries+=("$value") ;;
-    "--mount=type=bind,source=$mounted_names_root/$service,target=/etc/hosts"*) has_names_file=yes ;;
+    "--mount=type=bind,source=${path_of[mounted_names]/<service>/$service},target=/etc/hosts"*) has_names_file=yes ;;
   esac
 
   flags+=("$flag")

@@ -8,10 +8,10 @@
 # the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
-import common/files common/messages common/paths docker/containers host/markers host/ownership host/volume_files
+import common/files common/messages common/paths docker/containers host/ownership host/volume_files
 import service/options service/settings
 
-readonly guard_index=$volume_index/.guards # has a file KEY for each directory that has ever had a guard
+readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
 
 # The results of locate_guard.
 declare -gA guard=([key]='' [directory]='' [file]='' [is_inside]='')

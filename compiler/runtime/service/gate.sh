@@ -11,18 +11,16 @@ import service/containers service/definition service/isolation service/options s
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
 # without the file has never run the service.
-readonly roll_state_directory=$state_root/roll
-
 roll_digest='' # identifies the desired definition; the same on all hosts
 
 # write_roll_state STATE
-write_roll_state() { write_durably "$roll_state_directory/$service" 0644 "$1"; }
+write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
 
 # Returns the state in REPLY, which is empty if there is none.
 read_roll_state() {
   REPLY=''
-  if [[ -r $roll_state_directory/$service ]]; then
-    REPLY=$(<"$roll_state_directory/$service")
+  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
+    REPLY=$(<"${path_of[roll]/<service>/$service}")
   fi
 }
 
@@ -79,8 +77,8 @@ run_gate() {
   local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
   local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
   words+=("${@:5}")
-  if [[ -d $state_root/secrets/$name ]]; then
-    words+=("--mount=type=bind,source=$state_root/secrets/$name,target=/run/secrets,readonly")
+  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
+    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
   fi
   # The image may belong to a service that does not run on this host.
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
@@ -163,7 +161,7 @@ take_rolling_lock() {
   local reason status=0
   local -a leader_flags=()
   if ! write_roll_state waits; then
-    postpone_update "cannot write to $roll_state_directory"
+    postpone_update "cannot write to ${path_of[roll]%/*}"
     return "$waiting"
   fi
   if is_leader; then
@@ -214,7 +212,7 @@ leave_gate() {
     return 0 # the first start has failed, so the next one must pass may_join again
   fi
   write_roll_state "$state" ||
-    log_error "cannot write to $roll_state_directory: the next run will report this outcome again"
+    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
 }
 
 # may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns

@@ -61,7 +61,7 @@ fetch_or_report() {
 
 # Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
 record_image() {
-  local file=$state_root/state/$service.images id
+  local file=${path_of[images]/<service>/$service} id
   local -a earlier=() ids=("$image_id")
   if [[ -r $file ]]; then
     mapfile -t earlier <"$file"

@@ -129,7 +129,7 @@ die_without_input() {
 # Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
 describe_inputs() {
   local word='' salt='' i digest file
-  for file in "$state_root/state/$service"{,.staged}; do
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     if [[ -r $file && -z $salt ]]; then
       read -r word salt <"$file" || true
     fi
@@ -196,7 +196,7 @@ find_damaged_copy() {
 # Records that the service has loaded the desired inputs.
 record_inputs() {
   has_inputs || return 0
-  make_state_directory state && write_durably "$state_root/state/$service" 0600 "$desired_inputs"
+  make_state_directory state && write_durably "${path_of[state]/<service>/$service}" 0600 "$desired_inputs"
 }
 
 # --- Comparing ---
@@ -212,13 +212,13 @@ find_input_changes() {
     add_change "$REPLY is damaged"
     return 0
   fi
-  if [[ -r $state_root/state/$service ]]; then
+  if [[ -r ${path_of[state]/<service>/$service} ]]; then
     while read -r kind name digest mark; do
       [[ $kind != salt ]] || continue
       key="${kind%s} $name"
       loaded[$key]=$digest
       startup_mark[$key]=$mark
-    done <"$state_root/state/$service"
+    done <"${path_of[state]/<service>/$service}"
   fi
 
   while read -r kind name digest mark; do
@@ -261,7 +261,7 @@ any_copy_differs() {
   for i in "${!input_sources[@]}"; do
     "$@" "$i" || continue
     source=${input_sources[i]}
-    copy=$state_root/${input_kinds[i]}/$service/${input_names[i]}
+    copy=${path_of[${input_kinds[i]}]/<service>/$service}/${input_names[i]}
     if [[ $source == */ ]]; then
       diff --recursive --brief -- "$source" "$copy" &>/dev/null || return 0
     elif is_template "$i"; then
@@ -279,7 +279,7 @@ copies_are_unverified() { ! exists "$service.prev" && ! has_disturbed_service &&
 has_previous_copies() {
   local kind
   for kind in "${all_kinds[@]}"; do
-    [[ ! -d $state_root/$kind/$service.prev ]] || return 0
+    [[ ! -d ${path_of[$kind]/<service>/$service}.prev ]] || return 0
   done
   return 1
 }

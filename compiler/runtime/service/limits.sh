@@ -12,7 +12,7 @@ undo_flags=() # the earlier values that restore_settings applies
 # applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
 # container's present value may differ, after a manual change or during a replacement.
 applied_setting() {
-  local id=$1 name=$2 file=$state_root/state/$service.updated value=$'([^\n]*)'
+  local id=$1 name=$2 file=${path_of[updated_limits]/<service>/$service} value=$'([^\n]*)'
   REPLY=''
   if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
     REPLY=${BASH_REMATCH[1]}
@@ -85,7 +85,7 @@ update_in_place() {
     fi
   done
   # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
-  record_applied_settings "$1" || die "$failed" "cannot write to $state_root/state; the container was not changed"
+  record_applied_settings "$1" || die "$failed" "cannot write to ${path_of[state]%/*}; the container was not changed"
   change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
 }
 
@@ -98,7 +98,7 @@ restore_settings() {
 
 # record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
 record_applied_settings() {
-  local id=$1 file=$state_root/state/$service.updated name value other flag differs=''
+  local id=$1 file=${path_of[updated_limits]/<service>/$service} name value other flag differs=''
   local -a lines=()
   local -A given=()
   for flag in "${@:2}"; do

@@ -1,21 +1,21 @@
 # shellcheck shell=bash
 # Checking and writing the markers of the service's directories, which host/markers.sh describes.
 import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
-import service/options service/settings
+import common/paths service/options service/settings
 
 # is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
 is_known_volume() {
   local -a known
-  [[ -r $volume_index/$service ]] || return 1
-  mapfile -t known <"$volume_index/$service"
+  [[ -r ${path_of[known_volumes]/<service>/$service} ]] || return 1
+  mapfile -t known <"${path_of[known_volumes]/<service>/$service}"
   is_listed "$1" "${known[@]}"
 }
 
 # remember_volume STORAGE
 remember_volume() {
   if ! is_known_volume "$1"; then
-    mkdir -p -- "$volume_index"
-    printf '%s\n' "$1" >>"$volume_index/$service"
+    mkdir -p -- "${path_of[known_volumes]%/*}"
+    printf '%s\n' "$1" >>"${path_of[known_volumes]/<service>/$service}"
   fi
 }
 
@@ -74,7 +74,7 @@ write_markers() {
     read -r _ writer _ <<<"$REPLY"
   fi
 
-  mkdir -p -- "$volume_index/.disks"
+  mkdir -p -- "${path_of[disk_markers]}"
   markers_of "$path" markers
   for file in "${markers[@]}"; do
     if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/project common/report common/this_host docker/answers host/names
+import common/messages common/paths common/project common/report common/this_host docker/answers
 import service/begin service/containers service/definition service/names service/settings
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
@@ -81,7 +81,7 @@ add_member_names() {
   local member
   local -a entries=()
   name_networks
-  [[ ${#joined_networks[@]} != 0 && -f $names_root/$service ]] || return 0
+  [[ ${#joined_networks[@]} != 0 && -f ${path_of[names]/<service>/$service} ]] || return 0
   for member in "${hosts[@]}"; do
     entries+=("$member:$(address_of "$member")")
   done

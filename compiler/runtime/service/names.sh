@@ -35,7 +35,7 @@ write_names() {
 
 # write_names_file keep|replace NAME:[ADDRESS]...
 write_names_file() {
-  local others=$1 file=$names_root/$service text line
+  local others=$1 file=${path_of[names]/<service>/$service} text line
   shift
   names_text "$@"
   text=$REPLY
@@ -58,9 +58,9 @@ write_names_file() {
 
 # Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
 reset_names_copy() {
-  local file=$names_root/$service
-  if [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$mounted_names_root/$service"; then
-    write_names_copy "$service" "$(<"$file")" || log_error "cannot write to $mounted_names_root"
+  local file=${path_of[names]/<service>/$service} copy=${path_of[mounted_names]/<service>/$service}
+  if [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$copy"; then
+    write_names_copy "$service" "$(<"$file")" || log_error "cannot write to ${path_of[mounted_names]%/*}"
   fi
 }
 
@@ -68,10 +68,11 @@ reset_names_copy() {
 find_names_drift() {
   local present='' desired
   [[ -n $has_names_file ]] || return 0
-  if [[ -f $names_root/$service ]]; then
-    own_names "$names_root/$service"
+  if [[ -f ${path_of[names]/<service>/$service} ]]; then
+    own_names "${path_of[names]/<service>/$service}"
     present=$REPLY
-    if [[ -x $mounted_names_root || ! -e $mounted_names_root ]] && ! is_names_copy_intact "$service"; then
+    if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
+      ! is_names_copy_intact "$service"; then
       add_change "/etc/hosts: missing, or the container has added more than $max_added_names_bytes bytes -> reset"
     fi
   fi
@@ -85,7 +86,7 @@ find_names_drift() {
 
 # print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
 print_name_flags() {
-  [[ -f $names_root/$1 ]] || return 0
-  own_names "$names_root/$1"
+  [[ -f ${path_of[names]/<service>/$1} ]] || return 0
+  own_names "${path_of[names]/<service>/$1}"
   awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
 }

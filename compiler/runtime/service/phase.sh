@@ -36,22 +36,22 @@ has_disturbed_service() { has_two_containers || [[ $phase == restarting || $phas
 #
 # It exists during an adoption, and holds the restart policy of the unmanaged container.
 
-is_adoption_unfinished() { [[ -r $state_root/state/$service.adoption ]]; }
+is_adoption_unfinished() { [[ -r ${path_of[adoption]/<service>/$service} ]]; }
 
 # begin_adoption RESTART_POLICY
 begin_adoption() {
   make_state_directory state
-  write_durably "$state_root/state/$service.adoption" 0644 "$1"
+  write_durably "${path_of[adoption]/<service>/$service}" 0644 "$1"
   begin_phase adopting
 }
 
 # Returns the restart policy of the unmanaged container in REPLY.
 adopted_restart_policy() {
-  REPLY=$(<"$state_root/state/$service.adoption")
+  REPLY=$(<"${path_of[adoption]/<service>/$service}")
   REPLY=${REPLY:-always} # a power failure may have left the file empty
 }
 
 end_adoption() {
   end_phase
-  rm -f -- "$state_root/state/$service.adoption"
+  rm -f -- "${path_of[adoption]/<service>/$service}"
 }

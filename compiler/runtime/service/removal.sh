@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Removing a service from this host. Its data is always kept.
-import common/messages common/paths common/project common/this_host docker/containers
-import host/inventory host/names host/networks host/ownership host/records host/removal
-import service/containers service/definition service/gate service/inputs service/lock service/network service/options
+import common/files common/messages common/paths common/this_host docker/containers
+import host/inventory host/lifetimes host/networks host/ownership host/removal host/timers
+import service/containers service/definition service/gate service/lock service/network service/options
 import service/settings common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
@@ -29,7 +29,7 @@ former_host_main() {
   read_service_containers
   if ! exists "$service"; then
     if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
-      rm -f -- "$roll_state_directory/$service"                 # a rejoin must pass the gate
+      rm -f -- "${path_of[roll]/<service>/$service}" # a rejoin must pass the gate
       release_claim "$service"
     fi
     log "this host was removed from the service and has no container"
@@ -69,7 +69,7 @@ remove_service_container() {
     printf '%s\n' "${container[$id.mount.$number.source]}"
   done | grep . | sort | paste -sd ' ') || true
 
-  rm -f -- "$roll_state_directory/$service_name" # the gate has forgotten this host
+  rm -f -- "${path_of[roll]/<service>/$service_name}" # the gate has forgotten this host
   change_container update --restart=no "$name" || die "$failed" "failed to update container $name"
   change_container stop "$name" || die "$failed" "failed to stop $name"
   remove_container "$name" || die "$failed" "failed to remove $name"
@@ -81,19 +81,27 @@ remove_service_container() {
   print_line "$host $name: removed; data is kept${sources:+ in $sources}"
 }
 
-# release_claim SERVICE: once its last container is gone, deletes the copies of a service's secrets and configuration,
-# and frees its name for other deployments. The data keeps its owner.
+# release_claim SERVICE: once its last container is gone, deletes the files of a service, and frees its name for other
+# deployments. The data keeps its owner.
 release_claim() {
-  local name=$1 id kind
+  local name=$1 id
   require_inventory
   for id in "${!service_of[@]}"; do
     [[ ${service_of[$id]} != "$name" ]] || return 0
   done
-  for kind in "${all_kinds[@]}"; do
-    rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
-  done
-  rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
-  rm -f -- "$state_root/state/$name"{,.moved,.staged,.updated} {"$names_root","$mounted_names_root"}/"$name"
-  rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
+  remove_timer "$name" # the container may have been removed manually
+  drop_rules_of "$name" || die "$failed" "failed to unload the firewall rules of $name"
+  release_images "$name"
+  remove_files service "$name"
   flush_host_files
+}
+
+# release_images SERVICE: records that this deployment has run the service's images. On a host with several deployments,
+# images/gc.sh would otherwise keep them, as those of a neighbor.
+release_images() {
+  local file=${path_of[images]/<service>/$1} ids
+  [[ -f $file ]] || return 0
+  ids=$(print_files "$file" "${path_of[former_images]}" | sort --unique)
+  write_durably "${path_of[former_images]}" 0644 "$ids" || # a removal must be able to free a full disk
+    log_error "cannot write ${path_of[former_images]}: a cleanup may keep the images of $1"
 }

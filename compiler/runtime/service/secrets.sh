@@ -16,10 +16,11 @@ secret_source() {
     REPLY=$host_file
   elif [[ -n ${HERD_SECRETS-} ]]; then
     REPLY=$HERD_SECRETS/$name
-  elif [[ -e $state_root/env-secrets/$service/$name ]]; then # first, because a `mount_as` may have the same name
-    REPLY=$state_root/env-secrets/$service/$name
+  elif [[ -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
+    # This comes first, because a `mount_as` may have the same name.
+    REPLY=${path_of['env-secrets']/<service>/$service}/$name
   else
-    REPLY=$state_root/secrets/$service/$name
+    REPLY=${path_of[secrets]/<service>/$service}/$name
   fi
 }
 
@@ -205,7 +206,7 @@ hide_secrets() {
 print_secret_versions() {
   local kind=$1 name=$2 file
   secret_source "$name" "$3"
-  for file in "$REPLY" "$state_root/$kind/$service"{,.prev}/"$name"; do
+  for file in "$REPLY" "${path_of[$kind]/<service>/$service}"{,.prev}/"$name"; do
     if [[ -f $file && -r $file ]]; then
       cat -- "$file" && echo
     fi

@@ -1,12 +1,10 @@
 # shellcheck shell=bash
 # Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
 # marker file makes every version of the service's script refuse to, until one is run with --start.
-import common/messages common/project docker/containers host/records
+import common/messages common/paths docker/containers host/records
 import service/containers service/lock service/options service/settings
 
-stop_marker() { REPLY=$deployment/kept-stopped/$service; }
-
-is_kept_stopped() { stop_marker && [[ -e $owners/$REPLY ]]; }
+is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
 
 # Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
 keep_stopped() {
@@ -16,8 +14,7 @@ keep_stopped() {
   if ! exists "$service" && ! exists "$service.prev"; then
     die "$could_not_run" "$service has no container on this host"
   fi
-  stop_marker
-  write_record "$REPLY"
+  write_record "${path_of[kept_stopped]/<service>/$service}"
 
   for role in "${!id_of[@]}"; do # an unfinished update has several
     is_managed "${id_of[$role]}" || continue
@@ -38,4 +35,4 @@ refuse_if_kept_stopped() {
     "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
 }
 
-forget_stop() { stop_marker && update_record "$REPLY"; }
+forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }

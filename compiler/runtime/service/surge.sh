@@ -37,7 +37,7 @@ prepare_surge() {
   prepare_network
   stage_inputs
   for kind in $(used_kinds); do
-    mv -T -- "$state_root/$kind/$service".{next,surge}
+    mv -T -- "${path_of[$kind]/<service>/$service}".{next,surge}
   done
   find_surge_flags
   if ((${#surge_ports[@]} > 0)); then
@@ -66,7 +66,7 @@ run_surge_container() {
 # Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it. For
 # --test, it gets no ports either.
 find_surge_flags() {
-  local flag kind port listen
+  local flag kind copies port listen
   surge_flags=() surge_ports=()
   anonymous_mount_flags anonymous_volumes surge_flags
   for flag in "${plain_flags[@]}"; do
@@ -79,7 +79,8 @@ find_surge_flags() {
       continue
     elif [[ $flag == --mount=* ]]; then
       for kind in config secrets; do
-        flag=${flag/"source=$state_root/$kind/$service"/"source=$state_root/$kind/$service.surge"}
+        copies=${path_of[$kind]/<service>/$service}
+        flag=${flag/"source=$copies"/"source=$copies.surge"}
       done
     fi
     surge_flags+=("$flag")

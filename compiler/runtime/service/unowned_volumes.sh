@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
 # cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
-import common/files common/messages host/data host/markers host/storage service/image
+import common/files common/messages common/paths host/data host/storage service/image
 
-readonly unowned_list=$volume_index/.unowned
+readonly unowned_list=${path_of[unowned_volumes]}
 
 # note_unowned_volume STORAGE
 note_unowned_volume() {
-  { mkdir -p -- "$volume_index" && printf '%s\n' "$1" >>"$unowned_list"; } || die "$failed" "cannot write $unowned_list"
+  { mkdir -p -- "${unowned_list%/*}" && printf '%s\n' "$1" >>"$unowned_list"; } ||
+    die "$failed" "cannot write $unowned_list"
 }
 
 # own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.

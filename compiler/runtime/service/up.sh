@@ -280,7 +280,7 @@ commit_action() {
     remove_previous # before its files, because recovery.sh would restore it as long as it exists
   fi
   commit_phase
-  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the previous image"
+  record_image || log_error "cannot write to ${path_of[state]%/*}: a cleanup may remove the previous image"
   if exists "$service.surge" && [[ -z ${options[keep_surge]} ]]; then
     remove_surge
   fi
@@ -292,7 +292,7 @@ commit_action() {
   fi
 
   inspect_role "$service"
-  record_applied_settings "$id" || log_error "cannot write to $state_root/state"
+  record_applied_settings "$id" || log_error "cannot write to ${path_of[state]%/*}"
   record_volumes rename
   record_anonymous_volumes "$id"
   record_volume_contents

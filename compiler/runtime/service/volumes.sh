@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
+import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes
 import host/data host/markers host/ownership host/records host/volume_files
 import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
 import service/options service/settings service/unowned_volumes
@@ -242,12 +242,13 @@ require_write_access() {
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
 require_no_overlap() {
   local path=$1 file other ours theirs
-  local -a markers
+  local -a markers volume_records
   if recorded_volume_name "$service" "$path"; then
     return 0
   fi
-  for file in "$owners"/*/volumes/*; do
-    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
     ours=$(realpath --canonicalize-missing -- "$path")
     while read -r _ other; do
       [[ $other == /* ]] || continue
@@ -288,11 +289,13 @@ check_named_volume() {
 # require_own_volume NAME: exits if a Docker volume that is new to the service holds the data of another deployment.
 require_own_volume() {
   local name=$1 file other
+  local -a volume_records
   if is_known_volume "$name"; then
     return 0
   fi
-  for file in "$owners"/*/volumes/*; do
-    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
     while read -r _ other; do
       [[ $other != "$name" ]] ||
         die "$could_not_run" "the Docker volume $name holds data of another deployment, according to $file;" \
@@ -414,7 +417,7 @@ create_docker_volume() {
 # record_volumes keep_names|rename: adds the writable volumes to the host's records. Known storage keeps its name until
 # no rollback is possible.
 record_volumes() {
-  local renaming=$1 file=$owners/$deployment/volumes/$service name storage has_changed=''
+  local renaming=$1 file=${path_of[volumes]/<service>/$service} name storage has_changed=''
   local -A names=()
   local -a lines=()
   if [[ -f $file ]]; then
@@ -435,5 +438,5 @@ record_volumes() {
   for storage in "${!names[@]}"; do
     lines+=("${names[$storage]} $storage")
   done
-  write_record "$deployment/volumes/$service" "${lines[@]}"
+  write_record "${path_of[volumes]/<service>/$service}" "${lines[@]}"
 }

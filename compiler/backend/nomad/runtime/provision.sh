@@ -2,13 +2,13 @@
 # The code of slaves/POOL/provision.sh for a Nomad client.
 #
 # The configuration and the start script are in $private beside the secrets, so that they are rolled back together.
-import agent/address agent/log agent/private_files agent/services agent/values common/apt common/files
+import agent/address agent/log agent/private_files agent/services agent/values common/apt common/files common/paths
 import common/messages common/project common/report common/this_host
 
 # The script sets these, in addition to those of agent/values.sh.
 http_port='' certificate='' directories=() host_config=''
 
-readonly unit=/etc/systemd/system/nomad.service binaries=/var/lib/herd/nomad
+readonly unit=/etc/systemd/system/nomad.service binaries=${path_of[nomad]}
 binary='' # the pinned one
 wait_seconds=60
 

@@ -34,9 +34,9 @@ report_main() {
   identify_host
 
   # Everything is in memory, so that a full disk can be reported.
-  directory=$system_root/run/herd-reports/$deployment
+  directory=${path_of[reports]}
   install -d -m 0755 -- "${directory%/*}" "$directory" "$run_root"
-  scratch=$(mktemp -d -- "$run_root/report.XXXXXX")
+  scratch=$(mktemp -d -- "${path_of[report_work]/<id>/XXXXXX}")
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf -- ${scratch@Q}" EXIT
   print_metrics "$scratch" >"$scratch/metrics"
@@ -46,7 +46,7 @@ report_main() {
 
 # print_metrics DIRECTORY: uses an empty directory for the probe.
 print_metrics() {
-  local scratch=$1 status=0 marker=$run_root/$deployment.test-alert
+  local scratch=$1 status=0 marker=${path_of[test_alert]}
   run_probe "$scratch" >"$scratch/reports" || status=$?
   awk -v status="$status" "${runtime_files['prometheus/metrics.awk']}" "$scratch/reports"
   echo "herd_report_time_seconds $EPOCHSECONDS"
