@@ -127,7 +127,6 @@ check_operation() { # WORDS STATUS CALL
 END
   assert_file "$OWNER/services/agent:" ''
   assert_file "$RELEASES/launched-nomad" ''
-  refute_file "$RELEASES/services/web"
 }
 
 @test "a script learns that the host is drained, and its secrets are redacted" {

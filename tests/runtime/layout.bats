@@ -84,7 +84,7 @@ setup() {
 
 @test "the images of a removed service are collected, also on a shared host" {
   local tag=0123456789abcdef0123456789abcdef
-  docker fake image "web:$tag" id=sha256:1 label.org.herdc.built-for=shop
+  on_docker 'image ls *' "echo web $tag '<none>' sha256:1; exit"
   echo sha256:1 >state/web.images
   write_file "$GENERATED/images/gc.sh" 'set -euo pipefail' 'source "$GENERATED/runtime/import.sh"' 'import images/gc' \
     'read_images() { :; }' 'gc_main "$@"'

@@ -29,7 +29,7 @@ is_damaged_copy() {
   for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     [[ -r $file ]] || continue
     while read -r kind name digest _; do
-      [[ $source == "${path_of[$kind]/<service>/$service}/$name" ]] || continue
+      [[ $kind == *secrets && $source == "${path_of[$kind]/<service>/$service}/$name" ]] || continue
       [[ ${digest%%,*} != "$present" ]] || return 1
       has_digest=yes
     done <"$file"
