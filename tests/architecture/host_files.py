@@ -20,8 +20,9 @@ PAGE = ROOT / "docs/reference/host-files.md"
 INTRODUCTION = """<!-- Generated from compiler/runtime/common/layout.txt. Do not edit. -->
 # Files on a host
 
-herdc keeps these files on a host. A take-over renames those that have the name of the deployment, except the locks and the files
-that are lost at a reboot. A script refuses a host whose `/var/lib/herd/layout` has a later version than its own, and exits with status 2.
+herdc keeps these files on a host. A take-over renames those that have the name of the deployment, except the locks and
+the files with the lifetime `boot`. A script refuses a host whose `/var/lib/herd/layout` has a later version than its
+own, and exits with status 2.
 """
 
 # The placeholder that a row needs, because the removal would otherwise delete the files of others.

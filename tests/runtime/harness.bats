@@ -1,4 +1,5 @@
 #!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2030,SC2031
 # The harness itself: its assertions can fail, and a failure in a row is not lost.
 load harness
 

@@ -24,8 +24,8 @@ record_staged_digests() {
 # that salted digest. A copy without any recorded digest passes.
 is_damaged_copy() {
   local source=$1 present=${2%%,*} file kind name digest has_digest=''
-  local secrets=${path_of[secrets]/<service>/$service} env_secrets=${path_of['env-secrets']/<service>/$service}
-  [[ $source == @("$secrets"|"$env_secrets")/* && -f $source ]] || return 1
+  local mounted=${path_of[secrets]/<service>/$service} variables=${path_of['env-secrets']/<service>/$service}
+  [[ $source == @("$mounted"|"$variables")/* && -f $source ]] || return 1
   for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     [[ -r $file ]] || continue
     while read -r kind name digest _; do

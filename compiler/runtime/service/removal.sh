@@ -29,7 +29,7 @@ former_host_main() {
   read_service_containers
   if ! exists "$service"; then
     if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
-      rm -f -- "${path_of[roll]/<service>/$service}" # a rejoin must pass the gate
+      rm -f -- "${path_of[roll]/<service>/$service}"            # a rejoin must pass the gate
       release_claim "$service"
     fi
     log "this host was removed from the service and has no container"
