@@ -45,7 +45,7 @@ serve_updates() {
   local handler=$1
   trap 'echo "$request"' EXIT
   set_project "${request_arguments[@]:0:2}"
-  use_generated_directory "$state_root/releases/$deployment/${request_arguments[5]}" || exit
+  use_generated_directory "${path_of[releases]}/${request_arguments[5]}" || exit
   while is_update_request; do
     refresh_facts --for-update >&2 </dev/null
     answer_request "$handler" &
