@@ -25,18 +25,22 @@ is_imported() { [[ -n ${imported_modules[$1]-} ]]; }
 # import FOLDER/MODULE...: runs each module, unless that has been done before. The first call clears the EXIT trap.
 import() {
   local module
+  local -a missing=()
   for module in "$@"; do
     if is_imported "$module"; then
       continue
     elif [[ -n $is_importing ]]; then
       run_module "$module"
     else
-      run_from_copies "$module"
+      missing+=("$module")
     fi
   done
+  if ((${#missing[@]} > 0)); then
+    run_from_copies "${missing[@]}"
+  fi
 }
 
-# run_from_copies FOLDER/MODULE: Bash has no `#line` directive. Its errors name the file from which a function was
+# run_from_copies FOLDER/MODULE...: Bash has no `#line` directive. Its errors name the file from which a function was
 # sourced, even after that file is deleted. So each module is sourced from a temporary copy with its own name.
 run_from_copies() {
   local earlier_imports=${#imported_modules[@]}
@@ -46,7 +50,7 @@ run_from_copies() {
   fi
 
   is_importing=yes
-  run_module "$1"
+  import "$@"
   is_importing=''
 
   remove_module_directory
@@ -59,7 +63,8 @@ create_module_directory() {
   local -a folders=("$generated_directory"/runtime/*.sh)
   folders=("${folders[@]##*/}")
   module_directory=$(command -p mktemp -d "${TMPDIR:-/tmp}/herd-runtime.XXXXXX") || return
-  (CDPATH='' cd -- "$module_directory" && command -p mkdir -- "${folders[@]%.sh}")
+  folders=("${folders[@]/#/"$module_directory"/}")
+  command -p mkdir -- "${folders[@]%.sh}"
 }
 
 remove_module_directory() {

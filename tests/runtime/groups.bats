@@ -253,6 +253,23 @@ check_watcher() { # PREPARATION STARTED
   assert_equal "$started" "${2-}"
 }
 
+check_delay() { # FILE_SYSTEM CHANGES PAUSES
+  add_services
+  stub systemctl
+  stub systemd-escape 'echo mnt-db.mount'
+  stub sleep "((++pauses > $2)) || echo \"\$pauses 1 0:1 / /mnt rw - $1 none rw\" >>\"\$HERD_ROOT/proc/self/mountinfo\""
+  run_bash group/watcher 'load_project; set_host ops1; require_ownership; watch_mounts watcher.service'
+  assert_equal "$(calls 'sleep *' | wc -l)" "$3"
+}
+
+@test "the watcher handles a new disk at once, and a series of new containers afterwards" {
+  each_row check_delay <<'END'
+    ext4    | 3  | 1
+    overlay | 3  | 4
+    overlay | 99 | 6
+END
+}
+
 lock_db() { mkdir -p "$HERD_ROOT/run/herd" && exec 6>"$HERD_ROOT/run/herd/shop-db.lock" && flock 6; }
 
 @test "the watcher starts only the containers that Docker has failed to start" {

@@ -64,11 +64,18 @@ Judgement Examination::judge_unchanged() const {
   return judge(hosts_.scope, before_, before_);
 }
 
-std::optional<Judgement> Examination::judge_changed(const EventSink& emit) const {
+ReportAnswer Examination::examine_finally(const std::string& host) {
+  auto answer = HostClient(selected_hosts_, host).probe(HostClient::ProbeMode::checks);
+  const std::lock_guard lock(mutex_);
+  final_answers_.insert_or_assign(host, answer);
+  return answer;
+}
+
+std::optional<Judgement> Examination::judge_changed(const EventSink& emit) {
   using Clock = std::chrono::steady_clock;
   const auto deadline = Clock::now() + std::chrono::seconds(hosts_.settings.wait_seconds);
   for (bool is_first = true;; is_first = false) {
-    auto after = query_status(Hosts(hosts_, selection_));
+    auto after = query_status(selected_hosts_, {.answers = std::exchange(final_answers_, {})});
     add_dependents(after);
     if (was_interrupted()) return std::nullopt;
 

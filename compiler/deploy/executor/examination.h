@@ -1,5 +1,7 @@
 #pragma once
 
+#include <mutex>
+
 #include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/planner/judgement.h"
 
@@ -15,9 +17,13 @@ class Examination {
   /// Judges a deployment that has changed nothing. Contacts no host.
   Judgement judge_unchanged() const;
 
+  /// Probes a host after the last change of the deployment, and keeps the answer for `judge_changed`. Several
+  /// threads may call this at once.
+  ReportAnswer examine_finally(const std::string& host);
+
   /// Examines everything again, and judges that. Repeats this for `Settings::wait_seconds` while the
   /// judgement may improve. Returns std::nullopt after an interrupt.
-  std::optional<Judgement> judge_changed(const EventSink& emit) const;
+  std::optional<Judgement> judge_changed(const EventSink& emit);
 
  private:
   void add_dependents(std::vector<StatusRow>& rows) const;
@@ -25,7 +31,10 @@ class Examination {
   const Hosts& hosts_;
   const Scope selection_;   ///< without the retired hosts and the overrides
   const Scope dependents_;  ///< its `only` is empty if there are none
+  const Hosts selected_hosts_{hosts_, selection_};
   std::vector<StatusRow> before_;
+  std::mutex mutex_;  ///< guards the member below
+  std::map<std::string, ReportAnswer> final_answers_;
 };
 
 }  // namespace herdc::deploy

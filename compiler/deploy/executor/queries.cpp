@@ -4,9 +4,10 @@
 
 namespace herdc::deploy {
 
-std::vector<StatusRow> query_status(const Hosts& hosts, StatusQuery query) {
+std::vector<StatusRow> query_status(const Hosts& hosts, const StatusQuery& query) {
   auto answers = on_each(hosts, hosts.scope.hosts, [&](const HostClient& host) {
-    auto answer = host.probe(HostClient::ProbeMode::checks);
+    const auto known = query.answers.find(host.name());
+    auto answer = known == query.answers.end() ? host.probe(HostClient::ProbeMode::checks) : known->second;
     if (answer.ok() && query.measures_usage && hosts.is_machine(host.name())) {
       answer.report.append(host.measure().report);
     }

@@ -191,7 +191,11 @@ class Session {
     }
 
     const Silence silence(hosts_, plan_, request_.entry, emit_);
-    auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks_);
+    auto hooks = hooks_;
+    if (examination_ && scope_.overrides.adopting_services.empty()) {  // an adoption ends after the rollout
+      hooks.examine_finally = std::bind_front(&Examination::examine_finally, &*examination_);
+    }
+    auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;
   }

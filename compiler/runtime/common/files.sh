@@ -67,7 +67,11 @@ overwrite() {
 rename_entry() { perl -e 'rename $ARGV[0], $ARGV[1] or die "cannot replace $ARGV[1]: $!\n"' -- "$1" "$2"; }
 
 # replace_link TARGET LINK: creates or changes a symbolic link atomically.
-replace_link() { ln -sfn -- "$1" "$2.herd-new" && rename_entry "$2.herd-new" "$2"; }
+replace_link() {
+  perl -e 'my ($target, $link) = @ARGV;
+    unlink "$link.herd-new";
+    symlink($target, "$link.herd-new") && rename("$link.herd-new", $link) or die "cannot replace $link: $!\n"' -- "$@"
+}
 
 # print_files FILE...: prints those of the files that exist.
 print_files() { cat -- "$@" 2>/dev/null || true; }

@@ -12,7 +12,7 @@ log_command() (
   [[ -s $work/entry ]] && owns || exit 0
   umask 077
   lock_records
-  mkdir -p -- "$commands" || exit
+  make_directory "$commands" || exit
   if [[ -s $work/sources ]]; then
     store_sources "$commands" || exit
     remove_old_sources "$commands"
@@ -34,6 +34,8 @@ store_sources() {
 # remove_old_sources DIRECTORY: keeps those that were stored last.
 remove_old_sources() {
   local commands=$1 long_name='????????*' # not `log`
+  local -a files=("$commands"/*)
+  ((${#files[@]} > kept_sources)) || return 0
   find "$commands" -type f -name "$long_name" -printf '%T@ %p\n' |
     sort -rn |
     tail -n "+$((kept_sources + 1))" |

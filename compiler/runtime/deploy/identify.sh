@@ -6,7 +6,6 @@ import deploy/revision deploy/session host/conflicts host/firewall host/ownershi
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
   local first_line=''
-  local -a global_addresses
   admit "$@"
   if [[ -n $conflict ]]; then
     report_string action 'take over'
@@ -23,9 +22,7 @@ identify() {
 
   report_string architecture "$architecture"
   report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
-  mapfile -t global_addresses < <(ip -o -4 address show scope global 2>/dev/null |
-    awk '{ sub("/.*", "", $4); print $4 }')
-  report_list addresses "${global_addresses[@]}"
+  report_global_addresses
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
   fi
@@ -34,6 +31,16 @@ identify() {
   fi
   report_admitted_hosts
   print_report host "$host"
+}
+
+report_global_addresses() {
+  local table cidr
+  local -a addresses=()
+  table=$(exec ip -o -4 address show scope global 2>/dev/null) || true
+  while read -r _ _ _ cidr _; do
+    addresses+=(${cidr:+"${cidr%/*}"})
+  done <<<"$table"
+  report_list addresses "${addresses[@]}"
 }
 
 # Adds the hosts that the firewall admits as `cluster`, if it has such a rule.
@@ -54,8 +61,7 @@ take_over() {
 
 # print_record SERVICE...: prints the deployment record, which may be that of the conflicting owner.
 print_record() {
-  allow_take_over
-  admit "$@"
+  admit_to_read "$@"
   if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
     cat -- "${layout[record]/<deployment>/$present_name}" >&"$report_fd"
   fi

@@ -4,7 +4,7 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/lists common/messages common/outcomes common/paths
+import common/capture common/files common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/facts host/inventory host/isolation host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
@@ -190,7 +190,7 @@ report_files() {
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
   fi
-  if grep -qsx temporary -- "$drained_marker"; then
+  if has_contents "$drained_marker" temporary; then
     report_flag is_expected_back
   fi
   print_report files "$host"

@@ -14,8 +14,7 @@ revision_id() {
 
 # read_revision SERVICE...: prints the revision, which may be that of the conflicting owner.
 read_revision() {
-  allow_take_over
-  admit "$@"
+  admit_to_read "$@"
   print_files "${layout[revision]/<deployment>/$present_name}" >&"$report_fd"
 }
 

@@ -7,12 +7,17 @@ import docker/flush docker/receive host/inventory host/moved_names host/ownershi
 
 # run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
 run_script() {
-  local release=$1 script=$2
+  local release=$1 script=$2 status
   if [[ $script == slaves/*/provision.sh ]]; then
     admit agent:
     claim agent:
   fi
-  HERD_RELEASE=$release capture run_with_json "$release" "${@:2}"
+  HERD_RELEASE=$release keep_status capture run_with_json "$release" "${@:2}"
+  status=$REPLY
+  if [[ $script == machines/*/prepare.sh ]]; then
+    protect_releases # the group `docker` may be new
+  fi
+  return "$status"
 }
 
 # collect_images RELEASE: removes the images that are no longer used.
@@ -38,7 +43,6 @@ print_start_order() {
 update_service() {
   local release=$1 name=$2 deployed status
   admit "$name"
-  protect_releases
   if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
@@ -54,7 +58,7 @@ update_service() {
   fi
   ((status == 0)) || return "$status"
 
-  mkdir -p -- "${path_of[former_release]%/*}"
+  make_directory "${path_of[former_release]%/*}"
   replace_link "$deployed" "${path_of[former_release]/<service>/$name}"
   replace_link "$release" "${path_of[deployed]/<service>/$name}"
   sync -- "${path_of[deployed]%/*}"

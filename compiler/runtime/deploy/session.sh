@@ -54,6 +54,14 @@ admit() {
   fi
 }
 
+# admit_to_read SERVICE...: like `admit`, for reading the records of a deployment that this one may take over.
+admit_to_read() {
+  if ! owns "$@"; then
+    allow_take_over
+    admit "$@"
+  fi
+}
+
 # refuse REASON: reports that the host belongs to another deployment, and exits.
 refuse() {
   report_string error "$1"

@@ -4,6 +4,8 @@
 import common/files common/lists common/messages common/paths
 import docker/containers host/ownership host/inventory host/records
 
+readonly max_delays=5 # of 5 seconds each, while containers keep starting and stopping
+
 is_shutting_down() { [[ $(systemctl is-system-running) == stopping ]]; }
 
 # containers_in_order ARRAY_NAME SERVICE...: fills an array with this deployment's containers. Those of the SERVICEs
@@ -56,7 +58,7 @@ stop_at_shutdown() {
 # watch_mounts UNIT SERVICE...: starts the containers that should be running, and returns when the mounts have changed.
 # They also change when a container starts or stops.
 watch_mounts() {
-  local unit=$1 table=$system_root/proc/self/mountinfo handled=''
+  local unit=$1 table=$system_root/proc/self/mountinfo handled='' present='' previous postponed=0
   if may_call_docker; then
     handled=$(<"$table")
     require_inventory
@@ -65,10 +67,35 @@ watch_mounts() {
     resume_containers "${@:2}" || handled=''
   fi
   while sleep 5; do
-    if [[ $(<"$table") != "$handled" ]] && may_call_docker; then
+    previous=$present present=$(<"$table")
+    [[ $present != "$handled" ]] || continue
+    # While a deployment replaces one container after another, examining all of them once afterwards is enough.
+    if [[ $present != "$previous" ]] && has_same_disks "$present" "$handled" && ((++postponed <= max_delays)); then
+      continue
+    elif may_call_docker; then
       return 0
     fi
   done
+}
+
+# has_same_disks TABLE TABLE: tests whether two mount tables differ only in the mounts that each container has.
+has_same_disks() {
+  local first
+  without_container_mounts "$1"
+  first=$REPLY
+  without_container_mounts "$2"
+  [[ $REPLY == "$first" ]]
+}
+
+# without_container_mounts TABLE: returns the other lines in REPLY.
+without_container_mounts() {
+  local line kept=''
+  while IFS= read -r line; do
+    if [[ ! $line =~ \ -\ (overlay|nsfs|tmpfs\ shm)\  ]]; then
+      kept+=$line$'\n'
+    fi
+  done <<<"$1"
+  REPLY=$kept
 }
 
 # A call would start a dockerd that the user has stopped, through its socket.

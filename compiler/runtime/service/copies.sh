@@ -174,7 +174,7 @@ keeps_mounted_files() {
   local kind copies listing unpaired
   has_inputs || return 0
   for kind in config secrets; do
-    copies=$state_root/$kind/$service
+    copies=${path_of[$kind]/<service>/$service}
     [[ -d $copies.next ]] || continue
     listing=$(find "$copies" "$copies.next" -printf '%y %U %G %m %P\n') || return 1
     unpaired=$(sort <<<"$listing" | uniq --unique) || return 1

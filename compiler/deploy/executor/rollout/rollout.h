@@ -4,10 +4,15 @@
 
 namespace herdc::deploy {
 
+/// Returns the answer of a host's probe.
+using Examiner = std::function<ReportAnswer(const std::string& host)>;
+
 struct Hooks {
   std::function<bool(const std::string& host)> redeploy = {};  ///< carries out a `Redeploy`
   /// See `Request::ask`.
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
+  /// If set, probes an updated host after the last step, so that the caller need not examine it again.
+  Examiner examine_finally = {};
 };
 
 struct RolloutResult {

@@ -35,23 +35,25 @@ void Updates::recheck_before(const Batch& batch) {
   recheck(selected);
 }
 
-void Updates::recheck_all() const {
-  recheck(updates_);
+void Updates::recheck_all(const Examiner& examine) const {
+  recheck(updates_, examine);
 }
 
-void Updates::recheck(const std::vector<Update>& updates) const {
+void Updates::recheck(const std::vector<Update>& updates, const Examiner& examine) const {
   std::map<std::string, std::vector<Update>> by_host;
   for (const auto& update : updates) by_host[update.step->host].push_back(update);
   const std::vector groups(by_host.begin(), by_host.end());
-  platform::for_each_concurrently(groups.size(), hosts_.settings.parallel,
-                                  [&](std::size_t i) { recheck_host(groups[i].first, groups[i].second); });
+  platform::for_each_concurrently(groups.size(), hosts_.settings.parallel, [&](std::size_t i) {
+    recheck_host(groups[i].first, groups[i].second, examine);
+  });
 }
 
-void Updates::recheck_host(const std::string& host, const std::vector<Update>& updates) const {
+void Updates::recheck_host(const std::string& host, const std::vector<Update>& updates,
+                           const Examiner& examine) const {
   const HostClient client(hosts_, host);
   // A probe queries Docker once for all services, but costs more than one script and runs only new ones.
   const auto keeps_version = [](const Update& update) { return update.work->keeps_version; };
-  if (updates.size() == 1 || std::ranges::any_of(updates, keeps_version)) {
+  if ((updates.size() == 1 && !examine) || std::ranges::any_of(updates, keeps_version)) {
     for (const auto& update : updates) {
       const auto answer = client.service_status(script_of(*update.work));
       require_stable(update, answer.service ? &*answer.service : nullptr, answer);
@@ -61,7 +63,7 @@ void Updates::recheck_host(const std::string& host, const std::vector<Update>& u
 
   Names services;
   for (const auto& update : updates) services.insert(update.work->service->name);
-  const auto answer = client.probe_services(services);
+  const auto answer = examine ? examine(host) : client.probe_services(services);
   if (!answer.ok()) return progress_.fail(host, "cannot check the updated services again", answer);
   for (const auto& update : updates) {
     require_stable(update, answer.report.find<ServiceReport>(update.work->service->name), answer);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "compiler/deploy/executor/rollout/rollout.h"
 #include "compiler/deploy/executor/rollout/routes.h"
 #include "compiler/deploy/executor/rollout/traffic.h"
 
@@ -18,8 +19,8 @@ class Updates {
   /// Checks the first host of the same service, which has run longest, and the hosts since the last check.
   /// Checking all of them would make a rolling update quadratic.
   void recheck_before(const Batch& batch);
-  /// Fails the deployment unless each container has kept running.
-  void recheck_all() const;
+  /// Fails the deployment unless each container has kept running. `examine` may be empty.
+  void recheck_all(const Examiner& examine) const;
 
   /// Deploys the version that the host had before `step`.
   void roll_back(Step& step) const;
@@ -35,8 +36,9 @@ class Updates {
     std::string restart_count;  ///< when it was found healthy
   };
 
-  void recheck(const std::vector<Update>& updates) const;
-  void recheck_host(const std::string& host, const std::vector<Update>& updates) const;
+  void recheck(const std::vector<Update>& updates, const Examiner& examine = {}) const;
+  void recheck_host(const std::string& host, const std::vector<Update>& updates,
+                    const Examiner& examine) const;
   /// Fails the deployment unless `container`, which is null if `answer` lacks it, has kept running.
   void require_stable(const Update& update, const ServiceReport* container, const Answer& answer) const;
 
