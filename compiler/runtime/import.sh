@@ -43,14 +43,18 @@ import() {
 # run_from_copies FOLDER/MODULE...: Bash has no `#line` directive. Its errors name the file from which a function was
 # sourced, even after that file is deleted. So each module is sourced from a temporary copy with its own name.
 run_from_copies() {
-  local earlier_imports=${#imported_modules[@]}
+  local earlier_imports=${#imported_modules[@]} module
   create_module_directory 2>/dev/null || true # the disk may be full or read-only
   if ((earlier_imports == 0)); then
     trap remove_module_directory EXIT
   fi
 
   is_importing=yes
-  import "$@"
+  for module in "$@"; do
+    if ! is_imported "$module"; then
+      run_module "$module"
+    fi
+  done
   is_importing=''
 
   remove_module_directory

@@ -62,8 +62,7 @@ protect_releases() {
   if [[ -d ${path_of[first_boot]} ]]; then
     closed+=("${path_of[first_boot]}")
   fi
-  mkdir -p -- "${closed[@]}"
-  chmod 0750 -- "${closed[@]}"
+  { mkdir -p -- "${closed[@]}" && chmod 0750 -- "${closed[@]}"; } || die "$failed" "cannot protect ${closed[*]}"
   chown -- :docker "${closed[@]}" 2>/dev/null || true # a new host gets that group after its first release
 }
 
