@@ -9,7 +9,7 @@ settings='networks=(default); directories() { named_volume rows 0:0 0750 volume=
 setup_file() {
   new_host
   add_images
-  mkdir -p "$HERD_ROOT/var/run"
+  mkdir -p "$HERD_ROOT/run"
   deploy "$run_flags web:1" "$settings"
   write_service web "$run_flags web:2" "$settings"
   save_host outdated
@@ -71,6 +71,6 @@ END
 
 @test "a restart of dockerd outdates its settings" {
   mkdir "$FAKE/moved"
-  in_session 'docker fake info DockerRootDir "$FAKE/moved"; echo 2 >"$HERD_ROOT/var/run/docker.pid"'
+  in_session 'docker fake info DockerRootDir "$FAKE/moved"; echo 2 >"$HERD_ROOT/run/docker.pid"'
   assert_called "sync --file-system -- * $FAKE/moved"
 }

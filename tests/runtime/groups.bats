@@ -258,7 +258,7 @@ check_delay() { # FILE_SYSTEM CHANGES PAUSES
   stub systemctl
   stub systemd-escape 'echo mnt-db.mount'
   stub sleep "((++pauses > $2)) || echo \"\$pauses 1 0:1 / /mnt rw - $1 none rw\" >>\"\$HERD_ROOT/proc/self/mountinfo\""
-  run_bash group/watcher 'load_project; set_host ops1; require_ownership; watch_mounts watcher.service'
+  run_bash group/watcher 'pauses=0; load_project; set_host ops1; require_ownership; watch_mounts watcher.service'
   assert_equal "$(calls 'sleep *' | wc -l)" "$3"
 }
 

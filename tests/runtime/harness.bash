@@ -153,8 +153,8 @@ run_script() {
 assert_only_listed_files() {
   local unlisted
   unlisted=$(cd "$HERD_ROOT" && LC_ALL=C find . -regextype posix-extended ! -type d -cnewer "$FAKE/started" \
-    -regex '\./(etc|run|usr|var)/.*|.*herd.*' ! -path './var/lib/docker/*' ! -regex "\.$(<"$layout_pattern")" \
-    2>/dev/null) || true # a background process may be deleting files
+    -regex '\./(etc|run|usr|var)/.*|.*herd.*' ! -path './var/lib/docker/*' ! -path ./run/docker.pid \
+    ! -regex "\.$(<"$layout_pattern")" 2>/dev/null) || true # a background process may be deleting files
   [[ -z $unlisted ]] || fail "not in compiler/runtime/common/layout.txt:"$'\n'"$unlisted"
 }
 

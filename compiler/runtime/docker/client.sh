@@ -67,7 +67,7 @@ wait_for_docker() {
 # it runs once for each field.
 docker_setting() {
   local field=$1 value pid=''
-  read -r pid 2>/dev/null <"$system_root/var/run/docker.pid" || true
+  read -r pid 2>/dev/null <"$system_root/run/docker.pid" || true
   if [[ $pid != "$engine_pid" ]]; then # a restart may have changed any setting
     docker_settings=()
     engine_pid=$pid

@@ -185,7 +185,7 @@ keeps_mounted_files() {
 # Makes install_inputs leave those files alone, which a running container may have open.
 unstage_mounted_files() {
   if has_inputs; then
-    rm -rf -- "$state_root"/{config,secrets}/"${service:?}.next"
+    rm -rf -- "${path_of[config]/<service>/$service}.next" "${path_of[secrets]/<service>/$service}.next"
   fi
 }
 
