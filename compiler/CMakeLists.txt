@@ -62,7 +62,7 @@ herdc_layer(tools/lsp INCLUDES project FENCE nlohmann_json::nlohmann_json)
 
 herdc_library(deploy)
 herdc_layer(deploy/planner INCLUDES diff)
-herdc_layer(deploy/executor FOLDERS display rollout INCLUDES planner remote)
+herdc_layer(deploy/executor FOLDERS display rollout waits INCLUDES planner remote)
 herdc_layer(deploy/checkout INCLUDES executor pin)
 
 herdc_library(cli)

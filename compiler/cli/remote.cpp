@@ -123,7 +123,7 @@ Remote::Remote(const Options& options, Environment& environment)
                 .wait_seconds = options_.wait.value_or(deploy::Settings{}.wait_seconds),
                 .restart_id = options_.restart_id},
       ssh_{options_.ssh_options} {
-  ssh_.on_wait = [this](const std::string& host, bool is_waiting) { output.note_wait(host, is_waiting); };
+  settings_.on_wait = emit;
   settings_.launch_wait_seconds = options_.wait;
   settings_.timeout_seconds = options_.timeout;
   for (const auto& word : options_.launch_options) {
@@ -159,6 +159,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   tree_ = &cluster.tree;
   cluster_ = backend::describe_deployment(
       {cluster.model, cluster.graph, cluster.images, compilation.sources, backend::engines()}, cluster.tree);
+  output.set_hosts(cluster_.hosts);
   Status status = success();
   const auto hosts_of = [&](const std::vector<std::string>& patterns, std::string_view option) {
     const auto hosts = find_hosts(patterns, option);
@@ -253,7 +254,9 @@ Status Remote::open() {
 Status Remote::accept_host_keys() {
   for (const auto& host : cluster_.hosts) {
     if (!new_hosts_.contains(host.name) || host.ssh.is_local) continue;
+    Wait wait(emit, host.name, "fetching the host key");
     const auto key = remote::fetch_host_key(host.ssh, ssh_);
+    wait.set_activity("");
     if (!key) return Failure{host.name + ": " + key.failure().message};
     const auto fact = fmt::format("{} presents the {} host key {}", host.name, key->type, key->fingerprint);
     if (const auto& expected = new_hosts_.at(host.name); !expected.empty()) {
@@ -272,7 +275,9 @@ Status Remote::accept_host_keys() {
 
 bool Remote::confirm(const std::string& question) {
   output.flush();
+  const auto asked = Clock::now();
   const auto answer = to_lower(trim(platform::prompt(printable(question) + " [y/N]: ")));
+  time_asking_ += Clock::now() - asked;
   return answer == "y" || answer == "yes";
 }
 
@@ -311,7 +316,9 @@ class RemoteProject {
   int run(bool needs_builds, const RemoteCommand& command) {
     project_ = open_project(options_.file, environment_);
     if (!project_) return exit_fatal;
+    Wait wait(remote_.emit, "", "compiling the project");
     run_ = compile_project(*project_, options_, environment_);
+    wait.set_activity("");
     if (run_->sink.has_errors()) return show_diagnostics(*run_, options_, environment_), exit_fatal;
     auto status = select();
     if (status) status = remote_.open();
@@ -334,6 +341,7 @@ class RemoteProject {
     if (!*signers) return success();
     deploy::SignedBuilds builds(**signers, cluster_->model.project_id);
     builds.add_from(remote_.hosts());
+    const Wait wait(remote_.emit, "", deploy::hashing_activity);
     const auto status = recompile_with(builds, {cluster_}, *project_, run_, options_, environment_);
     return status ? select() : status;
   }

@@ -6,6 +6,7 @@
 #include "compiler/deploy/checkout/signed_builds.h"
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/session.h"
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/remote/ssh.h"
 #include "compiler/tools/pin/registry_logins.h"
 
@@ -13,6 +14,7 @@
 namespace herdc::cli {
 
 using deploy::Event;
+using deploy::Wait;
 
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
@@ -52,6 +54,10 @@ class Remote {
 
   /// Asks a question whose default answer is no.
   bool confirm(const std::string& question);
+  /// Returns the time since the start of the command, without that spent in `confirm`.
+  const std::function<double()> elapsed_seconds = [this] {
+    return std::chrono::duration<double>(Clock::now() - start_ - time_asking_).count();
+  };
   /// Returns the exit status of the command: 0, 1, or 130 after an interrupt.
   static int exit_status(bool succeeded);
 
@@ -59,9 +65,13 @@ class Remote {
   const deploy::EventSink emit = [this](const Event& event) { output.print(event); };
 
  private:
+  using Clock = std::chrono::steady_clock;
+
   /// Sets the overrides whose meaning depends on the cluster and on the selected hosts.
   Status resolve_overrides();
 
+  const Clock::time_point start_ = Clock::now();
+  Clock::duration time_asking_{};
   const RemoteOptions& options_;
   Environment& environment_;
   const artifact::Tree* tree_ = nullptr;

@@ -162,22 +162,65 @@ class Waits(Output):
     """Each command is held up until it has printed a line about that."""
     WAIT = 'until [ -e "$STATE/continue" ]; do sleep 0.05; done'
 
-    def assert_line(self, line, *words):
+    def assert_line(self, pattern, *words):
+        """Returns the standard output."""
         with subprocess.Popen(["timeout", "120", HERDC, *words], cwd=self.directory, env=self.variables, text=True,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
-            was_printed = line in process.stderr
+                              stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+            was_printed = any(re.fullmatch(rf"  {pattern} \(\d+ s\)\.\.\.\n", line) for line in process.stderr)
             (self.state / "continue").touch()
+            output = process.communicate()[0]
         self.assertTrue(was_printed)
+        return output
 
     def test_a_host(self):
         self.answer("probe", shell=self.WAIT)
-        self.assert_line("  waiting for ops1...\n", "status")
+        self.assert_line("ops1: examining the host and its services", "status", "--format=json")
 
     def test_this_machine(self):
         self.fake("slow", f"{self.WAIT}; echo value")
         self.source(more='secret token { command = ["slow"] }\n')
         self.replace("on = ops", "on = ops, secrets = [token]")
-        self.assert_line("  still working...\n", "deploy", "--dry-run")
+        self.assert_line("running the `command` of secret token", "deploy", "--dry-run")
+
+    def test_the_progress_of_a_script_is_shown_but_not_logged(self):
+        self.answer("update", shell=f"echo herd:activity downloading >&2; echo herd:bytes 2500000 >&2; {self.WAIT}")
+        self.assertNotIn("herd:", self.assert_line("ops1: downloading: 2.5 MB", "deploy", "--yes", "--verbose"))
+
+    def test_a_build_is_shown_and_counts_for_the_total(self):
+        self.source("tool", 'image tool { base = debian, labels { purpose = "tool" } }\n')
+        (self.state / "bin/docker").rename(self.state / "bin/engine")
+        self.fake("docker", f'if [[ $1 == build ]]; then echo "Step 1/2 : FROM"; echo private; {self.WAIT}; fi\n'
+                            'exec engine "$@"')
+        output = self.assert_line("building image tool: Step 1/2 : FROM", "deploy", "--yes")
+        built, total = re.search(r"(?s)tool: ready \([^)]*, ([\d.]+) s\).*Deployed to .* in (\d+) s", output).groups()
+        self.assertGreaterEqual(int(total), int(float(built)))
+
+
+class Causes(Output):
+    DOWN = "Docker is not responding: Cannot connect to the Docker daemon"
+
+    def stop_docker(self, address):
+        reports = [{"kind": "service", "resource": name, "error": f"{name}: {self.DOWN}"} for name in ("site", "db")]
+        reports += [{"kind": "container", "resource": "docker", "error": f"{self.DOWN} for `ps`"},
+                    {"kind": "setup"}, {"kind": "files"}]
+        self.write(f"{self.state}/hosts/{address}/probe.json", json.dumps({"reports": reports, "status": 0}))
+
+    def test_docker_is_down(self):
+        self.source(more='service db { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }\n')
+        self.stop_docker("10.0.0.1")
+        self.stop_docker("10.0.0.2")
+        for words in ["status"], ["deploy", "--yes"], ["deploy", "--dry-run"]:
+            result = self.run_command(*words, code=1)
+            self.assertEqual((result.out + result.err).count("not responding"), 1, result.out + result.err)
+            self.assertRegex(result.out + result.err, r"ops2\b.* same as")
+        self.assertEqual(self.run_command("status", "--format=json", code=1).out.count("not responding"), 6)
+
+    def test_hosts_are_unreachable(self):
+        self.wrap_ssh('echo "ssh: connect to host ${*: -2:1} port 22: No route to host" >&2; exit 255')
+        for words in ["status"], ["deploy", "--yes"]:
+            result = self.run_command(*words, code=1)
+            self.assertEqual((result.out + result.err).count("No route"), 1, result.out + result.err)
+        self.assertIn("error: ops1, ops2: same as on edge1.example.org\n", result.err)
 
 
 class Login(Output):

@@ -137,6 +137,11 @@ setup() { restore_host incoming; }
   assert_file "$new_data/other" precious
 }
 
+@test "a copy reports its bytes" {
+  run_bash deploy/transfer 'run_receiver() { printf "   2500000  40%%  1MB/s\rsent 1\n"; }; copy_files /volume'
+  assert_equal "$stderr" $'2500000 40%\nsent 1'
+}
+
 @test "a restored volume remembers the lost hosts until each has returned" {
   restore_host committed
   succeeds deploy open_volumes ops2,ops3 "$new_data"

@@ -148,6 +148,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   stub curl 'echo image | tee vmlinuz initrd.img >root.tar.zst'
   deploy fetch_os http://boot
   assert_status 0
+  assert_output 'herd:bytes 18'
 
   docker run --detach --name=web app:1 >"$OWNER/services/web"
   docker run --detach --name=stranger app:1

@@ -37,6 +37,23 @@ check_options() { # WORDS EXPRESSION VALUE
 END
 }
 
+@test "herdc receives the activities, which are not in the log" {
+  local pipe line shown=''
+  mkfifo "$FAKE/progress"
+  exec {pipe}<>"$FAKE/progress"
+  docker fake image shown:1
+  write_service web '--restart=always shown:1'
+  HERD_PROGRESS=$FAKE/progress run_script core/web.sh
+  assert_status 0
+  refute_output herd:activity
+
+  echo end >&"$pipe"
+  while read -r line <&"$pipe" && [[ $line != end ]]; do
+    shown+="${line#herd:activity}|"
+  done
+  assert_equal "$shown" ' waiting for another run of the script of web|| waiting until web is healthy||'
+}
+
 @test "--help works on any machine" {
   write_service web web:1
   HERD_HOST=laptop web --help

@@ -69,6 +69,15 @@ deploy::Words ssh_identities(const Options& options, const Environment& environm
   return files;
 }
 
+/// Returns the activity of reading secrets. It names those with a command, which may be slow.
+std::string describe_reading(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+  deploy::Words names;
+  for (const auto& [name, source] : sources) {
+    if (!source.command.empty()) names.push_back(name);
+  }
+  return names.empty() ? "reading the secrets" : "running the `command` of secret " + enumerate(names, "or");
+}
+
 /// Passes the options to the parts of a deployment, and chooses the exit status. A method that returns false
 /// has printed an error.
 class DeployCommand {
@@ -167,13 +176,20 @@ class DeployCommand {
            check(check_names(model, options_.remote.rebuild, {BlockType::image}, "--rebuild", "image"));
   }
 
-  /// Reads the secrets from their `sources`, and identifies the hosts.
-  bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
-    if (std::ranges::count(options_.remote.vault_password_files, "prompt") > 0) remote_.output.flush();
+  bool read_secrets(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+    const bool has_prompt = std::ranges::count(options_.remote.vault_password_files, "prompt") > 0;
+    if (has_prompt) remote_.output.flush();
+    Wait wait(remote_.emit, "", has_prompt ? "" : describe_reading(sources));
     auto secrets = remote::resolve_secrets(sources, checkout_.settings().secrets, environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
-    if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
+    wait.set_activity("logging in to the registries");
+    return check(logins_.verify(secrets_));
+  }
+
+  /// Reads the secrets from their `sources`, and identifies the hosts.
+  bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+    if (!read_secrets(sources) || !check(remote_.accept_host_keys())) return false;
     // Which host has lost the data is known only from the record on the others. The planner then
     // refuses to continue without any other host.
     auto identities =
@@ -236,6 +252,7 @@ class DeployCommand {
     deploy::KnownHosts known(hosts, identities_, ignore);
     const auto deployed = deploy::read_revisions(hosts, known, "", remote_.emit);
     if (!deployed) return false;
+    const Wait wait(remote_.emit, "", deploy::ancestry_activity);
     const auto next = deploy::check_ancestry(own_ancestry(), *deployed, environment_);
     return next || fail(next.failure().message);
   }
@@ -252,7 +269,8 @@ class DeployCommand {
         .suppliers = builds_.suppliers(),
         .admit = builds_.gate(),
         .builds = builds_.signed_lines(),
-        .private_files = private_files};
+        .private_files = private_files,
+        .elapsed_seconds = remote_.elapsed_seconds};
     return Remote::exit_status(
         deploy::deploy_checkout(checkout_, remote_.hosts(secrets_), request, remote_.emit, environment_));
   }
@@ -269,7 +287,8 @@ class DeployCommand {
         .is_dry_run = options_.dry_run,
         .confirm = [this] { return confirm("Reinstall these hosts, one at a time?"); },
         .entry = history_entry(checkout_.project(), options_, environment_),
-        .maintenance = reinstallation_};
+        .maintenance = reinstallation_,
+        .elapsed_seconds = remote_.elapsed_seconds};
     return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
   }
 

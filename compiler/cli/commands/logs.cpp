@@ -167,7 +167,9 @@ class LogPrinter {
     std::string hidden_line;  // the last one of a launcher, which may be its error message
     auto command = source.command;
     command.limits = {};
+    std::optional<Wait> wait(std::in_place, remote_.emit, source.host, "waiting for the log");
     command.on_line = [&](bool, std::string_view line) {
+      wait.reset();
       if (!source.is_launcher) return receive_from_docker(i, line);
       const bool is_shown = matches(line);
       hidden_line = is_shown ? "" : line;

@@ -81,7 +81,8 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
                                       .is_dry_run = options.dry_run,
                                       .confirm = confirm,
                                       .entry = history_entry(project, options, environment),
-                                      .maintenance = *change};
+                                      .maintenance = *change,
+                                      .elapsed_seconds = remote.elapsed_seconds};
         return Remote::exit_status(deploy::deploy(remote.hosts(), request, remote.emit));
       });
 }

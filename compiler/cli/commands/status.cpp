@@ -4,6 +4,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/blocked_ports.h"
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/support/base/text.h"
@@ -14,7 +15,9 @@ namespace herdc::cli {
 int run_status(const Options& options, Environment& environment) {
   return with_deployed_builds(
       options, environment, [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
+        Wait wait(remote.emit, "", deploy::hashing_activity);
         const auto outdated = pin::outdated_builds(project, cluster);
+        wait.set_activity("");
         if (!outdated) return report_fatal(outdated.failure().message, environment);
         if (!outdated->empty()) {
           environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/images.h"
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
 
@@ -203,7 +204,9 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   if (builds.empty()) return true;
 
   const auto hosts = hosts_();
+  Wait wait(emit_, "", "waiting for the Docker engine of this machine");
   const auto host = choose_builder(hosts.scope, architecture, request.build_hosts, environment_);
+  wait.set_activity("");
   if (!host) return check(host.failure());
   const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
                                  host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
@@ -243,6 +246,7 @@ bool ImageBuilds::build_outdated(const BuildRequest& request) {
   if (!signed_) return true;
 
   for (const auto& key : keys) {
+    const Wait wait(emit_, "", "waiting for ssh-keygen to sign the build of " + key);
     if (!check(signed_->sign(key, cluster().model.builds.at(key)))) return false;
   }
   return use_signed_builds();  // as the next deployment will, so that it finds nothing to change

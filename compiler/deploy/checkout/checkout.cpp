@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/output/paths.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/overlay_file_system.h"
@@ -73,11 +74,13 @@ std::string Checkout::build_directory() const {
 }
 
 Snapshot Checkout::snapshot() const {
+  const Wait wait(observer_.emit, "", "collecting the sources for the history");
   return take_snapshot(*collector_, project_, cluster().model, settings_.compile.choices, environment_);
 }
 
 /// Uses a new collector, so that the deployment record has the inputs of the last compilation.
 void Checkout::run_compiler() {
+  const Wait wait(observer_.emit, "", "compiling the project");
   cluster_ = nullptr;
   auto collector = std::make_unique<SourceCollector>(*project_.files);
   collector_ = collector.get();
@@ -120,6 +123,7 @@ bool Checkout::write_lock(const sema::Lock& lock, const sema::Lock& previous) {
 }
 
 bool Checkout::update_pins(const std::vector<std::string>& refresh) {
+  const Wait wait(observer_.emit, "", "resolving the pins of images, packages and DNS names");
   auto pins = settings_.pins;
   pins.refresh = refresh;
   pin::RegistryLogins logins(settings_.secrets, environment_);
@@ -202,6 +206,7 @@ bool Checkout::require_up_to_date() const {
 bool Checkout::generate() {
   if (is_in_memory_ || (is_lock_current() && is_generated())) return true;
   run_->sink.take_since(0);  // the warnings have been printed
+  const Wait wait(observer_.emit, "", "writing the generated files");
   const auto written = tools::write_generated(project_, *run_, settings_.output_directory);
   if (run_->sink.has_errors()) {
     observer_.show_diagnostics(*run_);
@@ -219,6 +224,7 @@ bool Checkout::generate() {
 // --- Images ---
 
 bool Checkout::find_outdated_images() {
+  const Wait wait(observer_.emit, "", hashing_activity);
   auto images = pin::outdated_builds(project_, *cluster_);
   if (!images) return fail(images.failure().message);
   outdated_ = std::move(*images);
@@ -271,8 +277,10 @@ bool Checkout::record_builds(pin::RegistryLogins& logins) {
   if (!find_outdated_images()) return false;  // a context may have changed during the build
   run_->sink.take_since(0);                   // the warnings have been printed
   auto lock = compiled().compilation.lowered.lock;
+  Wait wait(observer_.emit, "", "exporting and auditing " + enumerate(keys_of(outdated_)));
   const auto recorded =
       pin::record_builds(cluster(), build_root(), *run_, lock, logins, settings_.images, environment_);
+  wait.set_activity("");
   if (!recorded) return fail(recorded.failure().message);
   if (run_->sink.has_errors()) {
     observer_.show_diagnostics(*run_);

@@ -10,6 +10,9 @@ namespace herdc::deploy {
 
 using platform::Environment;
 
+/// The activity of a `Wait` for `pin::outdated_builds`.
+inline constexpr const char* hashing_activity = "hashing the build contexts";
+
 /// A project whose herd.lock and generated files are brought up to date. It is compiled once, and again only
 /// after herd.lock has gained pins, a project ID or builds. A method that returns false has printed an error.
 class Checkout {

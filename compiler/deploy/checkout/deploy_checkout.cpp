@@ -1,6 +1,7 @@
 #include "compiler/deploy/checkout/deploy_checkout.h"
 
 #include "compiler/deploy/executor/local_history.h"
+#include "compiler/deploy/executor/waits/wait.h"
 
 namespace herdc::deploy {
 
@@ -27,6 +28,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
   };
 
   const auto check = [&](const Words& deployed) {
+    const Wait wait(emit, "", ancestry_activity);
     return check_ancestry(given.ancestry, deployed, environment);
   };
 
@@ -42,7 +44,8 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .snapshot = write_snapshot(for_hosts),
                         .builds = given.builds,
                         .on_recorded = store_locally,
-                        .check_ancestry = check};
+                        .check_ancestry = check,
+                        .elapsed_seconds = given.elapsed_seconds};
   return deploy(hosts, request, emit);
 }
 

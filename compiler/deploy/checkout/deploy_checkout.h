@@ -16,7 +16,12 @@ struct CheckoutRequest {
   ImageCheck admit;
   std::string builds;        ///< see `Request`
   Names private_files = {};  ///< further files that count as private, although git does not ignore them
+  std::function<double()> elapsed_seconds = [] { return 0.0; };  ///< see `Request`
 };
+
+/// The activity of a `Wait` for `check_ancestry`.
+inline constexpr const char* ancestry_activity =
+    "waiting for git to compare the checkout with the deployed commits";
 
 /// Deploys the last compilation of a checkout, and keeps its sources on this machine for a rollback. Returns
 /// the result of `deploy`.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
@@ -69,6 +70,7 @@ Status ImageGate::require_audit(const Deployment::Image& image, ImageArchives& a
   if (passed_.contains(claim)) return success();
 
   emit_(Event::phase("Audit image " + image::build_key(image.name, image.architecture)));
+  const Wait wait(emit_, "", "auditing image " + image.name);
   auto contents = archives.read(image, checkout_.settings().images.max_unpacked);
   if (!contents) return Failure{"it cannot be audited: " + contents.failure().message};
   contents->names = {image.reference};
@@ -94,6 +96,7 @@ Status ImageGate::require_digest(const Deployment::Image& image) {
 
   const auto claim = tools::digest_claim(image.id, image.digest);
   if (passed_.contains(claim)) return success();
+  const Wait wait(emit_, "", "verifying image " + image.name + " in the registry");
   const model::Build build{
       .reference = image.reference, .id = image.id, .digest = image.digest, .context = ""};
   if (const auto verified = pin::verify_pushed_build(build, logins_, environment_); !verified) {

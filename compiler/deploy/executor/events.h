@@ -20,6 +20,7 @@ struct Event {
     note,     ///< a manual step
     error,
     summary,
+    activity,  ///< the state of a `Wait`, which `resource` identifies; an empty message ends it
   };
   using Details = std::vector<std::string>;
 
@@ -33,9 +34,7 @@ struct Event {
   static Event change(std::string action, Details details) {
     return {Type::change, "", "", std::move(action), std::move(details)};
   }
-  static Event progress(std::string activity, Details details = {}) {
-    return {Type::progress, "", "", std::move(activity), std::move(details)};
-  }
+  static Event progress(std::string activity) { return {Type::progress, "", "", std::move(activity)}; }
   static Event waiting(std::string reason) { return {Type::waiting, "", "", std::move(reason)}; }
   static Event done(std::string action, Details details = {}) {
     return {Type::done, "", "", std::move(action), std::move(details)};

@@ -1,7 +1,10 @@
 #include "compiler/deploy/executor/examination.h"
 
+#include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/deploy/executor/waits/wait.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {
@@ -40,6 +43,17 @@ Scope scope_of_dependents(const Hosts& hosts, KnownHosts& known) {
   return scope;
 }
 
+/// Returns "waiting for the recovery of web on ops1; db on ops2", for the failures that may still end.
+std::string describe_recovery(const Judgement& judgement) {
+  std::map<std::string, Words> hosts;  // by service
+  for (const auto& problem : judgement.problems) {
+    if (problem.may_recover && !problem.is_warning) hosts[problem.service].push_back(problem.host);
+  }
+  Words parts;
+  for (const auto& [service, its_hosts] : hosts) parts.push_back(service + " on " + list_hosts(its_hosts));
+  return "waiting for the recovery of " + join(parts, "; ");
+}
+
 }  // namespace
 
 Examination::Examination(const Hosts& hosts, KnownHosts& known, const HostReports& reports)
@@ -67,6 +81,8 @@ Judgement Examination::judge_unchanged() const {
 std::optional<Judgement> Examination::judge_changed(const EventSink& emit) const {
   using Clock = std::chrono::steady_clock;
   const auto deadline = Clock::now() + std::chrono::seconds(hosts_.settings.wait_seconds);
+  emit(Event::phase("Check the result"));
+  Wait wait(emit, "", "");
   for (bool is_first = true;; is_first = false) {
     auto after = query_status(Hosts(hosts_, selection_));
     add_dependents(after);
@@ -75,6 +91,7 @@ std::optional<Judgement> Examination::judge_changed(const EventSink& emit) const
     auto judgement = judge(hosts_.scope, before_, after);
     if (!judgement.may_improve() || Clock::now() >= deadline) return judgement;
     if (is_first) emit(Event::phase("Wait until all services and routes are healthy"));
+    wait.set_activity(describe_recovery(judgement));
     platform::pause(pause_between_examinations);
   }
 }

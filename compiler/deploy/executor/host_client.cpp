@@ -4,6 +4,7 @@
 
 #include <ostream>
 
+#include "compiler/deploy/executor/waits/operation_wait.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/support/base/assert.h"
@@ -148,15 +149,6 @@ HostClient HostClient::with_options(Words options) const {
   return client;
 }
 
-HostClient HostClient::showing_waits(LogHandler on_wait) const {
-  auto client = *this;
-  // See `log_waiting` in runtime/common/messages.sh.
-  client.on_wait_ = [on_wait = std::move(on_wait)](std::string_view line) {
-    if (line.starts_with("waiting for ")) on_wait(line);
-  };
-  return client;
-}
-
 std::chrono::seconds HostClient::time_limit(Duration duration) const {
   using namespace std::chrono_literals;
   const auto& settings = hosts_.settings;
@@ -197,9 +189,11 @@ remote::Command HostClient::limited(Duration duration, remote::Command command) 
 
 Result<platform::ProgramResult> HostClient::send(remote::Command command, const LogHandler& on_log,
                                                  bool is_local) const {
+  OperationWait wait(hosts_, name(), command);
   std::string output, log;
   if (on_log) {
     command.on_line = [&](bool is_stderr, std::string_view line) {
+      if (is_stderr && wait.read_progress(line)) return;
       (is_stderr ? log : output).append(line).append("\n");
       platform::keep_end_of_log(log);
       if (is_stderr) on_log(hosts_.redact(std::string(line)));
@@ -207,16 +201,19 @@ Result<platform::ProgramResult> HostClient::send(remote::Command command, const 
   }
   auto result =
       is_local ? hosts_.run_locally(name(), std::move(command)) : hosts_.run(name(), std::move(command));
-  if (result) *result = {result->exit_code, output + result->output, log + result->errors};
+  if (result) *result = {result->exit_code, output + result->output, log + without_progress(result->errors)};
   return result;
 }
 
 ReportAnswer HostClient::call(Duration duration, remote::Command command) const {
-  return parse_answer(send(limited(duration, std::move(command)), on_wait_));
+  // Progress arrives only if the answer is read line by line, which limits the length of a report.
+  const bool has_progress = duration == Duration::change || duration == Duration::job;
+  const auto on_log = has_progress ? LogHandler([](std::string_view) {}) : LogHandler();
+  return parse_answer(send(limited(duration, std::move(command)), on_log));
 }
 
 TextAnswer HostClient::read(remote::Command command, Duration duration) const {
-  auto result = hosts_.run(name(), limited(duration, std::move(command)));
+  auto result = send(limited(duration, std::move(command)), {});
   if (!result) return {{.log = result.failure().message}};
   if (result->exit_code != 0) return {{result->exit_code, result->errors}};
   return {Answer::success(), std::move(result->output)};
@@ -484,12 +481,16 @@ NamesAnswer HostClient::find_images(const Names& ids) const {
 }
 
 Answer HostClient::save_image(const std::string& id, std::ostream& base64) const {
+  Wait wait(hosts_.settings.on_wait, name(), "downloading an image from the host");
+  std::uint64_t received = 0;
   std::string log;
   const auto on_line = [&](bool is_stderr, std::string_view line) {
     if (is_stderr) {
       log = line;
     } else {
       base64 << line << '\n';
+      received += line.size();
+      wait.set_bytes(received);
     }
   };
   const remote::Command command{.words = {"save_image", id}, .on_line = on_line, .limits = limits_for_images};
@@ -701,8 +702,7 @@ Answer HostClient::run_sent_launcher(const Launcher& launcher, const Words& argu
   if (!launcher.is_local) {
     return call(Duration::job, {concat({{"run_script"}, words}), hosts_.release_files(name())});
   }
-  const auto result =
-      hosts_.run_locally(name(), limited(Duration::job, {words, hosts_.local_files(launcher)}));
+  const auto result = send(limited(Duration::job, {words, hosts_.local_files(launcher)}), {}, true);
   if (!result) return {.log = result.failure().message};
   return {result->exit_code, result->output + result->errors};
 }

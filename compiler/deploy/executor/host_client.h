@@ -21,8 +21,6 @@ class HostClient {
   HostClient tolerating(int interrupts) const;
   /// Receives each line of a script's log as it is written.
   using LogHandler = std::function<void(std::string_view line)>;
-  /// Returns a client that calls `on_wait` when a running operation starts to wait, as for the lock of dpkg.
-  HostClient showing_waits(LogHandler on_wait) const;
 
   /// Returns a client that passes further options to the scripts of services and jobs.
   HostClient with_options(Words options) const;
@@ -172,10 +170,9 @@ class HostClient {
   TransferAnswer offer_volume(const std::string& storage) const;
   Answer expect_volume(const std::string& storage, std::int64_t bytes) const;
   enum class Pass { first, last, repair, verify };
-  /// Relays one pass from `source` to this host, and calls `on_progress` with strings such as "40%". The
-  /// answer is waiting if the first pass has missed files, or the verification finds differences.
-  TransferAnswer copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass,
-                           const LogHandler& on_progress) const;
+  /// Relays one pass from `source` to this host. The answer is waiting if the first pass has missed files, or
+  /// the verification finds differences.
+  TransferAnswer copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass) const;
   Answer freeze(const DataMove& move) const;
   Answer seal_volumes(const DataMove& move) const;
   /// Fails if a volume has no data after its restore job. Otherwise, a note gives its files and bytes.
@@ -323,7 +320,6 @@ class HostClient {
   const Hosts& hosts_;
   const Deployment::Host& host_;
   int tolerated_interrupts_ = 0;
-  LogHandler on_wait_;
   Words script_options_;
 };
 

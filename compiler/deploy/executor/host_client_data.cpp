@@ -4,7 +4,9 @@
 
 #include <array>
 
+#include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -27,15 +29,16 @@ Words new_storage(const DataMove& move) {
 
 /// Reads the log of `receive_volume`.
 struct TransferLog {
-  const HostClient::LogHandler& on_progress;
+  Wait& wait;
   TransferAnswer answer = {};
   bool has_finished = false;
 
   void add(std::string_view line) {
-    static const Regex percentage(R"(\d{1,3}%)"), summary(R"(sent \d+ bytes +received \d+ bytes.*)");
+    static const Regex progress(R"(\d{1,18} \d{1,3}%)"), summary(R"(sent \d+ bytes +received \d+ bytes.*)");
     constexpr std::string_view received = "received ";
-    if (percentage.matches(line)) {
-      on_progress(line);
+    if (progress.matches(line)) {
+      const auto words = split(line, " ");
+      wait.set_detail(format_size(parse_integer(words.front()).value_or(0)) + ", " + words.back());
     } else if (summary.matches(line)) {
       line.remove_prefix(line.find(received) + received.size());
       answer.bytes = parse_integer(line.substr(0, line.find(' '))).value_or(0);
@@ -70,8 +73,8 @@ Answer HostClient::expect_volume(const std::string& storage, std::int64_t bytes)
   return call(Duration::change, {{"expect_volume", storage, std::to_string(bytes)}});
 }
 
-TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass,
-                                     const LogHandler& on_progress) const {
+TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::Volume& volume,
+                                     Pass pass) const {
   constexpr std::array passes = {"first", "last", "repair", "verify"};  // in the order of `Pass`
   const auto sender = hosts_.stream_command(source.name(), {"send_volume", volume.old_storage});
   const auto receiver = hosts_.stream_command(
@@ -79,7 +82,9 @@ TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::V
 
   HERDC_ASSERT((sender + receiver).find('\0') == std::string::npos, "a NUL byte would start another command");
 
-  TransferLog log{on_progress};
+  const std::string verb = pass == Pass::verify ? "comparing " : "copying ";
+  Wait wait(hosts_.settings.on_wait, name(), verb + volume.name + " of " + source.name());
+  TransferLog log{wait};
   const auto result =
       platform::run({.words = {"bash", "-c", std::string(embedded::relay_script.front().bytes)},
                      .input = {stream_of(sender + '\0' + receiver + '\0')},

@@ -22,6 +22,7 @@ struct Settings {
   std::map<std::string, Words> launch_options = {};     ///< by engine
   std::optional<int> launch_wait_seconds = {};          ///< overrides the launchers' own time limits
   std::optional<int> timeout_seconds = {};              ///< overrides the deadline of every answer
+  EventSink on_wait = [](const Event&) {};              ///< receives the events of each `Wait` for a host
 };
 
 /// The hosts of one command, and the files and secrets that each may receive. `HostClient` calls their

@@ -8,6 +8,7 @@
 
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/decompress.h"
 #include "compiler/formats/oci/tar.h"
@@ -138,7 +139,10 @@ Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
   const auto try_each = [&](const std::vector<Source>& sources) {
     for (const auto& [name, open] : sources) {
       Additions added{.paths = {blob_path("new")}};
-      const auto stored = store_blobs(open(), added);
+      auto source = open();
+      Wait wait(hosts_.settings.on_wait, "", fmt::format("reading image {} ({})", image.name, name));
+      if (source) source = wait.counting(std::move(*source));
+      const auto stored = store_blobs(source, added);
       layers = stored ? layers_of(image.id) : stored.failure();
       fs::remove(download_path());
       if (layers) return;
@@ -221,6 +225,7 @@ Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::
   std::set<std::string> blobs(layers->begin() + static_cast<std::ptrdiff_t>(omitted), layers->end());
   blobs.insert(image.id);
   for (const auto& blob : blobs) fs::create_hard_link(blob_path(blob), join_path(directory, member_of(blob)));
+  const Wait wait(hosts_.settings.on_wait, "", "compressing image " + image.name);
   const auto packed = platform::run(
       {{"bash", "-c", std::string(embedded::pack_script.front().bytes), "herdc", directory, path}});
   if (packed.exit_code == 0) return path;

@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/display/renderer.h"
+#include "compiler/deploy/executor/waits/build_wait.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
@@ -105,6 +106,7 @@ Status provide_parents(const Hosts& hosts, const ImageBuild& build, const Words&
     const auto layers = archives.unpack(parent);
     const auto archive = layers ? archives.archive(parent, 0) : layers.failure();
     if (!archive) return archive.failure();
+    const Wait wait(emit, build.host, "loading image " + parent.name);
     if (const auto loaded = docker({"load", "--quiet", "--input", *archive}); loaded.exit_code != 0) {
       return Failure{fmt::format("cannot load image {}: {}", parent.name, loaded.errors)};
     }
@@ -144,13 +146,11 @@ class ImageSender {
     const auto size = std::max<std::uint64_t>(1, fs::file_size(*path));
     const auto message = fmt::format("sending {}, {} of {}, {}", image.name, layers->size() - omitted,
                                      count_noun(layers->size(), "layer"), format_size(size));
-    std::uint64_t sent = 0, shown_percent = 0;
+    Wait wait(emit_, host_.name(), "sending image " + image.name);
+    const auto counted = wait.counting(*archive, size);
     const auto input = [&] {
-      const auto chunk = (*archive)();
-      sent += chunk ? chunk->size() : 0;
-      const auto percent = sent * 20 / size * 5;  // in steps of 5
-      if (percent != shown_percent) show_progress(message, {fmt::format("{} %", percent)});
-      shown_percent = percent;
+      const auto chunk = counted();
+      if (chunk && chunk->empty()) wait.set_activity("waiting until Docker has loaded image " + image.name);
       return chunk;
     };
     show_progress(message);
@@ -158,8 +158,8 @@ class ImageSender {
   }
 
  private:
-  void show_progress(std::string message, Words details = {}) const {
-    emit_(Event::progress(std::move(message), std::move(details)).on(host_.name()).about("images"));
+  void show_progress(std::string message) const {
+    emit_(Event::progress(std::move(message)).on(host_.name()).about("images"));
   }
 
   const HostClient& host_;
@@ -181,15 +181,18 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
   const platform::TemporaryDirectory copy, environment(platform::memory_directory());
   std::string image;  // the one that is being built
   std::deque<std::string> log;
+  std::optional<BuildWait> wait;
   const auto on_line = [&](bool is_stderr, std::string_view line) {
     if (const auto report = is_stderr ? Failure{} : json::parse(line)) {
       image = report->text_at("resource");
       const auto action = report->text_at("action");
       const auto size = format_size(parse_integer(report->text_at("bytes")).value_or(0));
       emit((action == "done" ? Event::done("ready", {size}) : Event::progress(action)).about(image));
+      wait->begin_step(image, action);
       return;
     }
     emit(Event::log(std::string(line)).about(image));
+    wait->read_log(line);
     log.emplace_back(line);
     if (log.size() > shown_log_lines) log.pop_front();
   };
@@ -203,6 +206,7 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
   if (!variables) status = variables.failure();
   if (status && !build.parents.empty()) status = provide_parents(*hosts, build, *variables, emit);
   if (status) {
+    wait.emplace(emit, build.host, build.directory + bundle_directory);
     const auto result = platform::run(
         {.words = concat({{"env"},
                           *variables,
@@ -210,6 +214,7 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
                           build.options,
                           build.host.empty() ? Words{} : Words{"--builder=docker", "--bundle"}}),
          .on_line = on_line});
+    wait.reset();
     // This follows a failure too, so that the finished images are reused.
     status = copy_builds(copy.path(), build.directory);
     if (result.exit_code == platform::interrupted_status) {

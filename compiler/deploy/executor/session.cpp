@@ -94,14 +94,13 @@ class Session {
                             admit_images() && apply();
     if (ending_.has_succeeded && is_judged()) judge_result();
     record_and_unlock();
-    ending_.seconds = std::chrono::duration<double>(Clock::now() - start_).count();
+    ending_.seconds = request_.elapsed_seconds();
     if (is_in_history() && !request_.maintenance) post_deployment(hosts_, final_entry(), ending_, emit_);
     Summary(hosts_.scope, plan_, ending_, emit_).show();
     return ending_.has_succeeded && (!is_judged() || (ending_.judgement && ending_.judgement->has_passed()));
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
   using ProbeMode = HostClient::ProbeMode;
 
   bool is_judged() const { return !request_.is_dry_run && !request_.maintenance; }
@@ -185,7 +184,6 @@ class Session {
     if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
     if (!store_revision()) return false;
     ending_.has_applied = true;
-    start_ = Clock::now();
     if (is_in_history() && !lock_.first_host().empty()) {
       append_entry(hosts_, lock_.first_host(), history_entry(), emit_);
     }
@@ -282,7 +280,6 @@ class Session {
   Plan plan_;
   std::optional<Examination> examination_;
   std::string revision_;  ///< for the hosts to store
-  Clock::time_point start_ = Clock::now();
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};
 };
 

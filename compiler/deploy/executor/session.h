@@ -30,6 +30,9 @@ struct Request {
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
   /// If set, receives the revisions of the hosts before any secret is sent. A failure refuses the deployment.
   std::function<Result<NextRevision>(const Words& deployed)> check_ancestry = {};
+  /// Returns the time since the start of the command, without that in which the user has been asked to
+  /// confirm.
+  std::function<double()> elapsed_seconds = [] { return 0.0; };
 };
 
 /// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two

@@ -18,6 +18,7 @@ run_apt() {
   errors=$(mktemp) || return
   while :; do
     status=0
+    show_activity "running apt-$*"
     # A daemon that a package starts must not inherit descriptor 9, the lock of the script.
     DEBIAN_FRONTEND=noninteractive "apt-$1" "${@:2}" 2>"$errors" 9>&- || status=$?
     ((status != 0 && SECONDS - start < max_apt_wait_seconds)) || break
@@ -25,6 +26,7 @@ run_apt() {
     log_waiting "for another package manager, for up to $((max_apt_wait_seconds / 60)) minutes: ${reason#E: }"
     sleep 5
   done
+  end_activity
   cat -- "$errors" >&2
   rm -f -- "$errors"
   return "$status"

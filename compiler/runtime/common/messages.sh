@@ -52,10 +52,22 @@ print_line() {
 # log WORD...: prints a progress message.
 log() { print_line "${log_prefix:+$log_prefix: }$*"; }
 
-# log_waiting WORD...: prints "waiting WORD..." on the standard error, or on HERD_PROGRESS if that is a pipe. herdc
-# shows such a line at once, and the rest of a log only after the script has ended.
+# show_activity WORD...: tells herdc what this script is doing, through the pipe HERD_PROGRESS. herdc shows that if the
+# operation is slow, and the log only after the script has ended. This starts no process.
+show_activity() {
+  if [[ -p ${HERD_PROGRESS-} ]]; then
+    print_line "herd:activity $*" 2>/dev/null >>"$HERD_PROGRESS" || true # the connection may have been lost
+  fi
+}
+
+# Makes herdc show its own description of the operation again.
+end_activity() { show_activity ''; }
+
+# log_waiting WORD...: shows "waiting WORD..." as the activity, or prints it on the standard error without herdc.
 log_waiting() {
-  if [[ ! -p ${HERD_PROGRESS-} ]] || ! print_line "waiting $*" >>"$HERD_PROGRESS"; then
+  if [[ -p ${HERD_PROGRESS-} ]]; then
+    show_activity "waiting $*"
+  else
     print_line "waiting $*" >&2
   fi
 }

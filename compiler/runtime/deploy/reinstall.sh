@@ -60,7 +60,8 @@ fetch_os() {
 # download_os URL: writes the files of an image to the working directory.
 download_os() {
   curl --silent --show-error --fail --fail-early --noproxy '*' --connect-timeout 10 --speed-limit 1024 --speed-time 60 \
-    --remote-name-all "$1"/{vmlinuz,initrd.img,root.tar.zst}
+    --remote-name-all "$1"/{vmlinuz,initrd.img,root.tar.zst} |
+    perl -e "${runtime_files['common/download_progress.pl']}" vmlinuz initrd.img root.tar.zst >&2
 }
 
 # --- Starting the installer ---

@@ -85,14 +85,17 @@ registry_is_reachable() {
 
 # pull_image REFERENCE ID DIGEST: returns the engine's ID in REPLY.
 pull_image() {
-  local reference=$1 id=$2 digest=$3 name error
+  local reference=$1 id=$2 digest=$3 name error status=0
   if ! name=$(name_in_registry "$reference" "$digest"); then
     fetch_failure[registry]='no digest in herd.lock'
     return 1
   fi
 
   log "image: pull $name"
-  if ! error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
+  show_activity "pulling image $reference"
+  error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null) || status=$?
+  end_activity
+  if ((status != 0)); then
     fetch_failure[registry]="$name: ${error##*$'\n'}"
     return 1
   elif ! find_local_image "$name"; then

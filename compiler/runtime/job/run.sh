@@ -20,7 +20,9 @@ lock_run() {
     die "$waiting" "job $service is already running"
   fi
   log "waiting for the run that is in progress"
+  show_activity "waiting for the run of $service that is in progress"
   flock "$run_lock"
+  end_activity
   require_inventory
 }
 
@@ -79,6 +81,7 @@ announce_running() {
 finish_run() {
   local id status
   while [[ $run_state == running ]]; do
+    show_activity "waiting until job $service has finished"
     id=${id_of[$service]} status=0
     wait_for_container "$id" || status=$?
     if ((status == 124)); then

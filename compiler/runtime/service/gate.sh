@@ -109,9 +109,13 @@ gate_network_flags() {
 
 # ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
 ask_gate() {
+  local status=0
   local -a network
   gate_network_flags network
-  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}"
+  show_activity "waiting for the rolling-update gate of $service"
+  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
+  end_activity
+  return "$status"
 }
 
 # --- Operations ---

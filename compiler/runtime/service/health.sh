@@ -95,6 +95,15 @@ time_limit() {
 # just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy or has
 # completed, 1 if it is unhealthy, and 3 if it is waiting for other hosts or stays on trial.
 await_health() {
+  local status=0
+  show_activity "waiting until $service is healthy"
+  poll_health "$@" || status=$?
+  end_activity
+  return "$status"
+}
+
+# poll_health ROLE TREATMENT: implements await_health.
+poll_health() {
   local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 crashed_at=0 restarts=0
   read_uptime
   began=$REPLY

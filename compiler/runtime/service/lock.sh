@@ -10,7 +10,9 @@ lock_service() {
   local file=$REPLY
   mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
   exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
+  show_activity "waiting for another run of the script of $service"
   flock --wait "${options[wait]}" "$service_lock" ||
     die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
       "nothing was changed"
+  end_activity
 }

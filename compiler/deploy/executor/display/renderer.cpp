@@ -18,9 +18,8 @@ namespace {
 
 constexpr std::string_view bold = "1", red = "31", green = "32", yellow = "33", cyan = "36";
 constexpr std::size_t status_width = 120;
-constexpr std::chrono::seconds max_silence(2);
 
-/// In the order of `Event::Type`.
+/// In the order of `Event::Type`. An `activity` is never written as JSON.
 constexpr std::array event_names = {"phase",  "change",  "progress", "waiting", "done",   "log",
                                     "output", "finding", "note",     "error",   "summary"};
 
@@ -155,13 +154,12 @@ std::string work_line(const Event& event) {
 }  // namespace
 
 Renderer::Renderer(std::ostream& out, std::ostream& err, Style style) : out_(out), err_(err), style_(style) {
-  if (style.is_json) return;
   ticker_ = std::jthread([this](const std::stop_token& stop) {
     std::condition_variable_any stopped;
     std::unique_lock lock(mutex_);
     while (!stopped.wait_for(lock, stop, std::chrono::milliseconds(200),
                              [&] { return stop.stop_requested(); })) {
-      explain_silence();
+      print_slow_waits();
       if (style_.is_live) draw_live_lines();
     }
   });
@@ -171,11 +169,28 @@ Renderer::~Renderer() {
   flush();
 }
 
+void Renderer::set_hosts(const std::vector<Deployment::Host>& hosts) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& host : hosts) addresses_[host.name] = host.ssh.host;
+}
+
 void Renderer::print(const Event& event) {
   if (event.type == Event::Type::log && (!style_.is_verbose || event.message.empty())) return;
   const std::lock_guard lock(mutex_);
-  if (!style_.is_json) return print_text(event);
-  out_ << json::write_line(to_json(event)) << std::flush;
+  if (event.type == Event::Type::activity) return waits_.update(event, Clock::now());
+  if (event.type == Event::Type::phase) waits_.begin_section();
+  if (style_.is_json) {
+    out_ << json::write_line(to_json(event)) << std::flush;
+    return;
+  }
+
+  if (event.type == Event::Type::error) {
+    std::erase_if(work_, [&](const auto& entry) {
+      const auto& [host, resource] = entry.first;
+      return host == event.host && (event.resource.empty() || resource == event.resource);
+    });
+  }
+  if (const auto shown = repeats_.filter(event)) print_text(*shown);
 }
 
 void Renderer::flush() {
@@ -183,39 +198,21 @@ void Renderer::flush() {
   work_.clear();
   erase_live_lines();
   print_held_events();
-  silent_since_.reset();
 }
 
-void Renderer::note_wait(const std::string& host, bool is_waiting) {
-  const std::lock_guard lock(mutex_);
-  if (is_waiting) {
-    awaited_.insert(host);
-    if (!silent_since_) silent_since_ = Clock::now();
-  } else {
-    awaited_.erase(awaited_.find(host));
-  }
-}
-
-// The line is not a live one, because ssh or the command of a secret may be showing a prompt.
-void Renderer::explain_silence() {
-  const bool shows_work = style_.is_live ? !work_.empty() : previous_ == Event::Type::progress;
-  const bool is_explained = shows_work || previous_ == Event::Type::waiting;
-  if (is_explained || !silent_since_ || Clock::now() - *silent_since_ < max_silence) return;
-  std::vector<std::string> hosts;
-  std::ranges::unique_copy(awaited_, std::back_inserter(hosts));
-  const auto line = hosts.empty() ? "  still working..." : "  waiting for " + list_hosts(hosts) + "...";
-  if (std::exchange(silence_line_, line) == line) return;
-  print_held_events();
-  write(err_, line);
-  silent_since_ = Clock::now();
+void Renderer::print_slow_waits() {
+  const auto now = Clock::now();
+  const auto lines =
+      style_.is_live ? waits_.take_terminal_lines(now, !work_.empty()) : waits_.take_log_lines(now);
+  if (!lines.empty()) print_held_events();
+  for (const auto& line : lines) write(err_, line);
 }
 
 void Renderer::print_text(const Event& event) {
   using enum Event::Type;
   const auto previous = std::exchange(previous_, event.type);
-  silent_since_ = event.type == output ? std::nullopt : std::optional(Clock::now());
-  silence_line_.clear();
   if (event.type != previous) print_held_events();
+  if (event.type != error && event.type != finding) print_repeats();
   if (event.type == phase || event.type == summary) work_.clear();
   const auto text = with_suffix(event.host, ": ") + with_suffix(event.resource, ": ") + event.message;
   switch (event.type) {
@@ -235,10 +232,6 @@ void Renderer::print_text(const Event& event) {
       if (previous != note) write(out_, previous == change ? "Manual steps:" : "\nManual steps:", yellow);
       return notes_.push_back(text);
     case error:
-      std::erase_if(work_, [&](const auto& entry) {
-        const auto& [host, resource] = entry.first;
-        return host == event.host && (event.resource.empty() || resource == event.resource);
-      });
       write(err_, "error: " + replace_all(trim(text, "\n"), "\n", "\n    "), red);
       for (const auto& detail : event.details) write(err_, detail, "", "    ");
       return;
@@ -255,7 +248,6 @@ void Renderer::print_work(const Event& event) {
   const auto [entry, is_new] = work_.try_emplace({event.host, event.resource}, Work{event, Clock::now()});
   auto& work = entry->second;
   if (event.type == Event::Type::progress) {
-    // The details change quickly, as a count of bytes does, so only a live line shows them.
     if (!style_.is_live && (is_new || work_line(work.latest) != work_line(event))) {
       write(out_, work_line(event) + "...");
     }
@@ -272,6 +264,14 @@ void Renderer::print_work(const Event& event) {
 void Renderer::print_held_events() {
   print_changes();
   print_notes();
+  print_repeats();
+}
+
+void Renderer::print_repeats() {
+  for (const auto& event : repeats_.take_repeats()) {
+    const bool is_error = event.type == Event::Type::error;
+    write(err_, (is_error ? "error: " : "") + event.message, is_error ? red : "");
+  }
 }
 
 void Renderer::print_changes() {
@@ -326,13 +326,18 @@ void Renderer::erase_live_lines() {
 // Lines that wrap or scroll off the screen could not be erased again.
 void Renderer::draw_live_lines() {
   erase_live_lines();
-  const auto [rows, columns] = platform::terminal_size();
+  const auto now = Clock::now();
+  std::vector<std::string> lines;
   for (const auto& [subject, work] : work_) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now - work.start).count();
+    lines.push_back(fmt::format("{} ({} s)", work_line(work.latest), seconds));
+  }
+  std::ranges::move(waits_.live_lines(now, !work_.empty()), std::back_inserter(lines));
+
+  const auto [rows, columns] = platform::terminal_size();
+  for (const auto& text : lines) {
     const bool is_full = live_lines_ + 3 > rows;  // keeps a row for "and N more", and one for the cursor
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - work.start).count();
-    const auto line = is_full ? fmt::format("  and {} more", work_.size() - live_lines_)
-                              : printable(fmt::format("{} ({} s) {}", work_line(work.latest), seconds,
-                                                      join(work.latest.details, ", ")));
+    const auto line = is_full ? fmt::format("  and {} more", lines.size() - live_lines_) : printable(text);
     out_ << utf8::fit(line, columns - 1) << '\n' << std::flush;
     ++live_lines_;
     if (is_full) break;
@@ -348,9 +353,10 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     out_ << json::write(json::Value::Object{{"version", 1}, {"services", std::move(services)}});
     return;
   }
-  const auto lines = lay_out(status_table(rows), status_width);
+  const auto merged = merge_unexamined(rows, addresses_);
+  const auto lines = lay_out(status_table(merged), status_width);
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    write(out_, lines[i], i == 0 || rows[i - 1].is_fine() ? "" : yellow);
+    write(out_, lines[i], i == 0 || merged[i - 1].is_fine() ? "" : yellow);
   }
 
   Table runs = {{"HOST", "JOB", "LAST RUN", "LAST SUCCESS", "NEXT RUN"}};
@@ -399,9 +405,14 @@ std::string format_size(std::uint64_t bytes) {
 }
 
 std::string list_hosts(const std::vector<std::string>& hosts) {
-  return hosts.size() <= backend::max_listed_names
-             ? join(hosts, ", ")
-             : fmt::format("{} and {} more hosts", hosts.front(), hosts.size() - 1);
+  Names seen;
+  std::vector<std::string> unique;
+  for (const auto& host : hosts) {
+    if (seen.insert(host).second) unique.push_back(host);
+  }
+  return unique.size() <= backend::max_listed_names
+             ? join(unique, ", ")
+             : fmt::format("{} and {} more hosts", unique.front(), unique.size() - 1);
 }
 
 }  // namespace herdc::deploy

@@ -5,10 +5,10 @@
 #include <iosfwd>
 #include <map>
 #include <mutex>
-#include <optional>
-#include <set>
 #include <thread>
 
+#include "compiler/deploy/executor/display/causes.h"
+#include "compiler/deploy/executor/display/wait_list.h"
 #include "compiler/deploy/executor/events.h"
 #include "compiler/deploy/planner/history.h"
 #include "compiler/deploy/planner/status.h"
@@ -18,8 +18,8 @@ namespace herdc::deploy {
 
 /// Writes all output of the commands that contact hosts, and escapes the control characters in it.
 ///
-/// If a command is silent for two seconds and shows no work in progress, a line on `err` says what it waits
-/// for.
+/// A slow `Wait` gets a live line, or else lines on `err`. The text output has the cause of several errors
+/// once.
 class Renderer {
  public:
   struct Style {
@@ -32,13 +32,15 @@ class Renderer {
   Renderer(std::ostream& out, std::ostream& err, Style style);
   ~Renderer();
 
-  /// Prints an event. Consecutive changes and notes are held back, so that each is listed once for all hosts.
+  /// Sets the hosts that errors can be about.
+  void set_hosts(const std::vector<Deployment::Host>& hosts);
+
+  /// Prints an event. Consecutive changes, notes and repeated errors are held back, so that each is listed
+  /// once for all hosts.
   void print(const Event& event);
   /// Prints what was held back and removes the live lines. Others can then use the terminal until the next
   /// event or wait.
   void flush();
-  /// Notes that a wait for a host begins or ends.
-  void note_wait(const std::string& host, bool is_waiting);
   /// Prints the table of `herdc status`, or its JSON document.
   void print_status(const std::vector<StatusRow>& rows);
   /// Prints the table of `herdc history`, or its JSON document.
@@ -56,7 +58,8 @@ class Renderer {
   void print_held_events();
   void print_changes();
   void print_notes();
-  void explain_silence();
+  void print_repeats();
+  void print_slow_waits();
   void write(std::ostream& stream, std::string_view text, std::string_view color = {},
              std::string_view indent = {});
   void erase_live_lines();
@@ -70,11 +73,10 @@ class Renderer {
   std::map<std::pair<std::string, std::string>, Work> work_;  ///< in progress, by host and resource
   std::size_t live_lines_ = 0;
   Event::Type previous_ = Event::Type::phase;
-  std::multiset<std::string, NaturalLess> awaited_;  ///< the hosts whose answers are outstanding
-  /// The start of the present silence. Unset while others use the terminal, or the user reads a stream.
-  std::optional<Clock::time_point> silent_since_ = Clock::now();
-  std::string silence_line_;  ///< the last line about that silence
-  std::jthread ticker_;       ///< last, because it uses the other members
+  WaitList waits_;
+  HostAddresses addresses_;
+  RepeatFilter repeats_{addresses_};
+  std::jthread ticker_;  ///< last, because it uses the other members
 };
 
 /// Escapes the control characters of a line, except for tabs, and removes carriage returns at its end.
@@ -83,7 +85,7 @@ std::string printable_line(std::string_view line);
 /// Formats a size: "12.3 MB".
 std::string format_size(std::uint64_t bytes);
 
-/// Formats hosts as "ops1, ops2", or as "ops1 and 199 more hosts".
+/// Formats hosts as "ops1, ops2", or as "ops1 and 199 more hosts". Each host counts once.
 std::string list_hosts(const std::vector<std::string>& hosts);
 
 }  // namespace herdc::deploy

@@ -17,6 +17,8 @@ std::string describe_completion(const Stage& stage, const std::string& subject) 
   for (const auto& step : stage) {
     if (subject_of(step) == subject) (step.is_done ? done : pending).push_back(place_of(step));
   }
+  // A host can have several steps with one subject, and is done only if all of them are.
+  std::erase_if(done, [&](const auto& place) { return std::ranges::count(pending, place) > 0; });
   if (!done.empty()) parts.push_back("done on " + list_hosts(done));
   if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
   return fmt::format("{}: {}", subject, fmt::join(parts, "; "));

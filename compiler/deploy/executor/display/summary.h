@@ -13,7 +13,7 @@ class Summary {
     bool has_succeeded = false;
     bool is_dry_run = false;
     bool has_applied = false;  ///< the plan was accepted, and its steps have started
-    double seconds = 0;        ///< since then
+    double seconds = 0;        ///< see `Request::elapsed_seconds`
     Names abandoned = {};      ///< see `RolloutResult`
     /// Of a deployment whose steps have succeeded, unless it was interrupted afterwards.
     std::optional<Judgement> judgement = {};

@@ -127,12 +127,7 @@ class Mover {
 
   TransferAnswer transfer(const DataMove::Volume& volume, Pass pass, const std::string& activity) const {
     show(fmt::format("{} {}", activity, volume.name));
-    auto shown = MoveTimes::Clock::now();
-    return new_host_.copy_from(old_host(), volume, pass, [&](std::string_view percentage) {
-      if (MoveTimes::Clock::now() - shown < std::chrono::seconds(2)) return;
-      shown = MoveTimes::Clock::now();
-      show(fmt::format("{} {}: {}", activity, volume.name, percentage));
-    });
+    return new_host_.copy_from(old_host(), volume, pass);
   }
 
   /// Copies a volume that is in use. A file that shrinks while it is read makes an attempt fail.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/deploy/executor/waits/operation_wait.h"
 #include "compiler/model/topology/servers.h"
 
 namespace herdc::deploy {
@@ -17,6 +18,7 @@ Answer await_boot(HostClient::System system, int seconds, const Attempt& attempt
   const auto& rollout = attempt.rollout;
   const auto deadline =
       Clock::now() + std::chrono::seconds(std::max(seconds, rollout.hosts.settings.wait_seconds));
+  const Wait wait(rollout.emit, attempt.step.host, boot_activity);
   while (true) {
     platform::pause(std::chrono::seconds(3));
     auto answer = attempt.host.confirm_boot(system);

@@ -53,10 +53,7 @@ void for_each_step(const Batch& batch, const Rollout& rollout, const std::functi
 void run_step(Step& step, Rollout& rollout, int tolerated_interrupts) {
   HERDC_ASSERT(!step.is_done, "a finished step must not run again");
   rollout.progress.begin(step);
-  const auto show = [&](std::string_view line) {
-    rollout.progress.tell(step, Event::progress(std::string(line)));
-  };
-  const auto host = HostClient(rollout.hosts, step.host).tolerating(tolerated_interrupts).showing_waits(show);
+  const auto host = HostClient(rollout.hosts, step.host).tolerating(tolerated_interrupts);
   const auto outcome =
       std::visit([&](const auto& work) { return run(work, {step, host, rollout}); }, step.work);
   conclude(step, outcome, rollout.progress);

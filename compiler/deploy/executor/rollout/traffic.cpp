@@ -97,9 +97,6 @@ Traffic::Drained Traffic::drain(const Batch& batch, const Surges& surges) {
 
 Traffic::Resumed Traffic::resume(const Batch& batch, const Drained& drained) {
   if (drained.proxy_hosts.empty()) return {};
-  for (const auto* step : batch) {
-    if (step->is_done) progress_.tell(*step, Event::progress("waiting for the health checks of the proxies"));
-  }
 
   using enum HostClient::Servers;
   const bool requires_health = drained.may_stop && !progress_.must_stop();
