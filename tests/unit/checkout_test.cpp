@@ -30,7 +30,10 @@ struct NewProject {
     settings.output_directory = root.path() + "/generated";
     settings.compile.observe = [this](std::string_view phase) { compilations += phase.starts_with("read"); };
     const Checkout::Observer observer{
-        .emit = [](const Event& event) { FAIL(event.message); },
+        .emit =
+            [](const Event& event) {
+              if (event.type != Event::Type::activity) FAIL(event.message);
+            },
         .show_diagnostics = [](const auto& run) { FAIL(run.sink.sorted().front().message); },
         .select = [](pipeline::Compilation& compilation) { return &compilation.clusters.front(); }};
     return {project, settings, observer, environment};
