@@ -37,13 +37,16 @@ latest_backup_has_files() {
   ((count > 0))
 }
 
+# Tests whether the host reports a loss of the volume's files. It cannot see those of a volume with a driver.
+is_watched_by_host() { [[ -v HERD_EMPTIED_VOLUMES ]]; }
+
 back_up() { # FLAG...
-  # Otherwise, the backups of a volume that has lost its data would replace the good ones. The loss is reported
-  # here unless the host does that, which cannot see the files of a volume with a driver.
+  # Otherwise, the backups of a volume that has lost its data would replace the good ones.
   if is_empty /data && [[ -z $starts_over ]]; then
-    [[ -v HERD_EMPTIED_VOLUMES ]] || ! latest_backup_has_files ||
+    if ! is_watched_by_host && latest_backup_has_files; then
       die "the volume is empty; stop its service and run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
         "\`herdc run $BACKUP_NAME -- --start-over\`"
+    fi
     echo "the volume is empty, so there is nothing to back up"
     return 0
   fi

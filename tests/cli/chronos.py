@@ -249,6 +249,7 @@ class Launcher(Compiled):
         self.deploy(RESTORE)
         self.api("/_control", {"queued": ["restore"]})
         self.assertIn("it fits no agent", self.launch("--status", code=1))
+        self.assertIn('"health":"failed"', self.launch("--dry-run", "--json"))  # a deployment without changes
 
     def test_a_lost_response_and_credentials(self):
         self.build(EXPORT)

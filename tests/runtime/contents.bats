@@ -99,7 +99,7 @@ END
 }
 
 # Shrinks a large log to nearly nothing, as Valkey does.
-compact() { put log/2 log/new && mv log/{new,index} && rm log/1; }
+compact() { put log/2 log/new && touch log/2 && mv log/{new,index} && rm log/1; }
 
 @test "normal operation is no loss" {
   check_change 'put log/index; truncate --size=1M log/1' compact held
@@ -116,6 +116,43 @@ compact() { put log/2 log/new && mv log/{new,index} && rm log/1; }
     put base/{1..30}             | rm -r base; put base/{1..30}           | held    | replicated
     put {1..30}                  | rm ./*                                 | held    | transient
 END
+}
+
+# big PATH...: like put, but the files have 9 MB.
+big() { truncate --size=9M "$@" && touch --date="@$((++clock))" "$@"; }
+
+@test "a volume is emptied if nearly all bytes are gone, unless the program has compacted or rotated them" {
+  each_row check_change <<'END'
+    put {a..z}; big main.db          | rm main.db                         | emptied
+    put {a..z}; big main.db          | mv main.db ..; put main.db         | emptied
+    put {a..z}; big main.db          | : >main.db                         | emptied
+    put {a..z}; big main.db app.log  | rm main.db                         | emptied
+    put {a..z} 1.db; big 2.db        | rm 2.db                            | emptied
+
+    put {a..z}; big main.db          | truncate --size=1K main.db         | held
+    put {a..z}; big main.db          | big packed; rm main.db             | held
+    put {a..z}; big main.db          | rm main.db                         | held | replicated
+    put {a..z}; big main.db other.db | rm main.db                         | held
+    put {a..z}; big app.log db-wal   | : >app.log; rm db-wal              | held
+    put {a..z}; big 00{1..9}.sst     | put 010.sst; rm 00?.sst            | held
+    put {a..z}; big 1.incr.aof       | touch 2.incr.aof; rm 1.incr.aof    | held
+    put {a..z}; big pack-3fa9.pack   | put pack-c07e.pack; rm pack-3*     | held
+END
+}
+
+@test "a large file is found beyond the first entries, and a new one does not end its loss" {
+  mkdir "$data"/{a,z}
+  local -a order
+  mapfile -t order < <(find "$data"/ -maxdepth 1 -name '[az]')
+  (cd "${order[0]}" && touch {1..10100})
+  truncate --size=9M "${order[1]}/main.db"
+  succeeds db --status
+  mv "${order[1]}/main.db" "$HERD_ROOT/"
+  assert_emptied
+  truncate --size=8M "${order[1]}/main.db"
+  assert_emptied
+  mv "$HERD_ROOT/main.db" "${order[1]}/"
+  succeeds db --status
 }
 
 @test "the listing is limited, follows no link, opens no FIFO, and encodes the names" {

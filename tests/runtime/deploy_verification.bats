@@ -73,6 +73,4 @@ check_routes() { # ENTRY EXCUSED STATUS
     lb/half/ |              | 1
     lb       | lb/dies,ops2 | 0
 END
-  deploy forget_dead_routes lb
-  check_routes lb lb/dies,ops2 1
 }

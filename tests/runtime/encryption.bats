@@ -129,6 +129,31 @@ END
   assert_output '"name":"mtu","subject":"ops3","failed":true'
 }
 
+check_unanswered() { # NEW_BYTES SETTING STATUS
+  write_settings "$2"
+  prepare
+  connect
+  shake_hands X Y
+  stub ip 'if [[ $2 == link ]]; then echo "7: wg-herd: <UP> mtu 1420"; else echo "2: eth0 inet 10.0.0.1/24"; fi'
+  stub wg 'case ${3-} in transfer) cat "$FAKE/transfer" ;; *) cat "$FAKE/handshakes" ;; esac'
+  echo "$(key Y) 100 0" >"$FAKE/transfer"
+  stub perl "echo 10.0.0.3 0; echo '$(key Y) $((100 + $1)) 0' >'$FAKE/transfer'"
+  operate await_handshakes ops1 ops2 ops3
+  assert_status "$3"
+  if (($3 != 0)); then
+    assert_output 'ops3 answers no ICMP echo request'
+  fi
+}
+
+@test "a running peer that drops ICMP needs a declared MTU" {
+  save_host listening
+  check_unanswered 32 '' 1
+  restore_host listening
+  check_unanswered 32 tunnel_mtu=1280 0
+  restore_host listening
+  check_unanswered 0 '' 0 # it has stopped since its handshake
+}
+
 @test "a new key is used only once the peers get it" {
   key b >"$FAKE/next-key"
   write_settings key_generation=2

@@ -273,6 +273,30 @@ END
   assert_output 'stopped before its end'
 }
 
+check_docker_restart() { # LIVE_RESTORE NEWER_FILES RESULT
+  local file
+  restore_host succeeded
+  rm "$files"/{last,succeeded}
+  docker fake set migrate finished=2020-01-01T00:00:00.5Z
+  docker fake info LiveRestoreEnabled "$1"
+  write_file "$HERD_ROOT/run/docker.pid" 1
+  touch --date=2019-01-01 "$HERD_ROOT/run/docker.pid"
+  for file in $2; do
+    write_file "$HERD_ROOT/$file"
+  done
+  job --status
+  assert_output "last run $3"
+}
+
+@test "a run that the end of dockerd may have stopped has failed" {
+  each_row check_docker_restart <<'END'
+    false | run/docker.pid                        | failed
+    true  | run/docker.pid etc/docker/daemon.json | failed
+    true  | run/docker.pid                        | succeeded
+    false |                                       | succeeded
+END
+}
+
 check_key_change() { # FLAGS OPTIONS EDIT STATUS
   local settings="external_init_env=('KEY PLACE' 'PASSWORD PLACE') secret_names=(key) secret_files=('$FAKE/key')
     secret_env=(PASSWORD=password) secret_env_files=('$FAKE/password')"

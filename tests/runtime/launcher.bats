@@ -154,6 +154,8 @@ check_snippet() { # CODE STATUS TEXT
     use_credentials login key; echo "$login" | 0 | user = "a:b\"c"
     given[login]=$HERD_SECRETS/key; use_credentials login - | 2 | accessible to other users (mode 640)
     secret_templates[url]='x${secret:key|url}'; delivers_secrets && print_secret url | 0 | xa%3Ab%22c
+    note_other_value key; echo "<$changed_secrets>" | 0 | <key>
+    secret_templates[t]='${secret:a|url}@${secret:b}'; note_other_value t; echo "<$changed_secrets>" | 0 | <a b>
     print_secret other | 2 | cannot read the secret other of /db
     work=$FAKE; echo '["id/e;#", "-x", "a-1"]' >"$work/x"; echo "<$(query_names x '.[]')>" | 0 | <a-1>
     start_deadline 2; while :; do pause 'it hangs'; done | 3 | timed out after 2 seconds: it hangs

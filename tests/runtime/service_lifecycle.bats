@@ -60,6 +60,24 @@ END
   assert_log restart 'state: exited, exit code 0' healthy
 }
 
+@test "after a restart of Docker without live restore, only a completion that was seen before counts" {
+  docker fake info LiveRestoreEnabled false
+  deploy '--restart=no web:1' completes=yes
+  docker fake set web state=exited finished=2020-01-01T00:00:00.5Z
+  save_host exited
+  write_file "$HERD_ROOT/run/docker.pid" 1
+  web --status
+  assert_status 1
+  web
+  assert_log restart 'state: exited, exit code 0' healthy
+
+  restore_host exited
+  web --status
+  write_file "$HERD_ROOT/run/docker.pid" 1
+  web
+  assert_log keep completed
+}
+
 @test "a replacement on trial is committed or rolled back later" {
   deploy '--restart=always checked:1'
   write_service web '--restart=always --env=FAKE=starting checked:1'

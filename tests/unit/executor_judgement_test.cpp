@@ -119,11 +119,11 @@ TEST_CASE("a selection must have every user of a changed secret") {
   shop.scope.hosts.insert("cow");
   shop.add<SetupReport>("cow");
   shop.add<FilesReport>("cow");
-  CHECK(excluded_copies(shop.scope, {"password"}).empty());
+  CHECK(copies_to_compare(shop.scope, {"password"}).empty());
 
   shop.scope.hosts.erase("h2");
   shop.scope.only = {"db"};
-  for (const auto& [host, copies] : excluded_copies(shop.scope, {"password"})) {
+  for (const auto& [host, copies] : copies_to_compare(shop.scope, {"password"})) {
     CHECK(copies.size() == 1);
     shop.reports[host].outdated_copies = copies;
   }
@@ -131,6 +131,44 @@ TEST_CASE("a selection must have every user of a changed secret") {
         "the secret password has changed, but api, web would keep its old value; add api,web to --only and "
         "h2 to "
         "--limit");
+}
+
+TEST_CASE("a selection must have the apps for which a scheduler stores a changed secret") {
+  Shop shop(2);
+  shop.service("db").secrets = {"password"};
+  shop.cluster.launchers = {{"grid", "nomad", {"h2"}}};
+  shop.cluster.launchers.front().workloads = {{"api", {.secrets = {"password", "token"}}},
+                                              {"shop", {.secrets = {"token"}}}};
+  const auto refusals = [&] { return join(shop.plan().refusals, "\n"); };
+  const auto change_password = [&] {
+    for (const auto& [host, copies] : copies_to_compare(shop.scope, {"password"})) {
+      shop.reports[host].outdated_copies = copies;
+    }
+  };
+
+  SECTION("everything is selected") {
+    CHECK(copies_to_compare(shop.scope, {"password"}).empty());
+  }
+  SECTION("--only excludes the app") {
+    shop.scope.only = {"db"};
+    CHECK(refusals() == "");
+    change_password();
+    CHECK(refusals() ==
+          "the secret password has changed, but api would keep its old value; add api to --only");
+  }
+  SECTION("--limit excludes the host of its launcher") {
+    shop.service("db").hosts = {"h1"};
+    shop.scope.hosts = {"h1"};
+    change_password();
+    CHECK(refusals() ==
+          "the secret password has changed, but api would keep its old value; add h2 to --limit");
+  }
+  SECTION("only another app has the secret") {
+    shop.scope.only = {"shop"};
+    CHECK(refusals() == "");
+    shop.add<WorkloadReport>("h2", "shop").changed_secrets = {"token"};
+    CHECK(refusals() == "the secret token has changed, but api would keep its old value; add api to --only");
+  }
 }
 
 }  // namespace

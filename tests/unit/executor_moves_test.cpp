@@ -364,7 +364,10 @@ TEST_CASE("a declared move never leads to an empty volume") {
   SECTION("there is neither a record nor a container") {
     shop.record = {};
     shop.remove_containers("h1");
-    CHECK(shop.steps() == "add db@h2; add fill@h2");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("volume rows may have had data in h1:/srv"));
+    shop.scope.only = {"web"};  // its record would excuse the next deployment
+    CHECK_THAT(shop.refusals(), ContainsSubstring("volume rows may have had data in h1:/srv"));
+    shop.scope.only = {};
     shop.reports["h1"].filled_storage = {"/srv"};
     CHECK_THAT(shop.refusals(), ContainsSubstring("no container mounts it"));
     shop.lose("h1");

@@ -61,6 +61,7 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
   Resource resource("service", service.name, service.origins);
   if (!service.before.empty()) resource.list("before", service.before);
   if (!service.volumes.empty()) resource.list("volumes", service.volumes);
+  if (!service.peer_checks.empty()) resource.list("peer_checks", service.peer_checks);
   const Deployment::Names hosts(service.hosts.begin(), service.hosts.end());
   resource.list("hosts", hosts)
       .list("files", backend::service_paths(service))

@@ -198,7 +198,10 @@ class DeploymentBuilder {
       service.links.push_back({link.target->name, topology::shares_network(model_, view, link.target)});
     }
     for (const auto& [name, check] : model::checks_of(model_, *view)) {
-      if (check.covers_peers().is_true()) service.peer_checks.emplace(name);
+      if (check.covers_peers().is_true()) {
+        service.peer_checks.emplace(name);
+        service.origins.insert(service.origins.end(), {check.span(), check.covers_peers().span()});
+      }
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }
     if (const auto check = view.drift_check()) {

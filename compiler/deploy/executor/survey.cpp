@@ -87,7 +87,7 @@ void Survey::find_excluded_parties() {
 bool Survey::find_outdated_secrets() {
   Names delivered, holders;
   for (const auto& [name, source] : needed_secrets(hosts_.scope)) delivered.insert(name);
-  const auto copies = excluded_copies(hosts_.scope, delivered);
+  const auto copies = copies_to_compare(hosts_.scope, delivered);
   for (const auto& [host, own_copies] : copies) holders.insert(host);
 
   const auto compare = [&](const HostClient& host) { return host.find_outdated(copies.at(host.name())); };

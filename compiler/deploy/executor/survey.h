@@ -26,7 +26,7 @@ class Survey {
   /// route.
   void find_excluded_parties();
 
-  /// Compares the `excluded_copies` of secrets on the reachable hosts with the values of this deployment.
+  /// Compares the `copies_to_compare` of secrets on the reachable hosts with the values of this deployment.
   bool find_outdated_secrets();
 
   /// Identifies the machines outside the scope if a host is new, or is joining the tunnel, because their

@@ -373,14 +373,33 @@ class MoveFinder {
   /// A first deployment looks exactly like one in which blank hosts replace all earlier ones. Neither git nor
   /// the other environments can tell them apart: a clone may be shallow, and environments may share a host.
   void refuse_unverifiable_move(const std::string& volume, const model::DataLocation& old) {
+    auto problem = fmt::format(
+        "volume {} may have had data in {}, where none was found, and no deployment record shows whether it "
+        "had\n",
+        volume, old.text());
+    if (!is_declared_host(old.host)) {
+      problem = fmt::format(
+          "volume {0} may have data in {1}: {2} is not a host of the cluster, and no deployment record shows "
+          "whether it was one\n"
+          "If {2} has the data, list it in `hosts` and `retired` until the data has moved.\n",
+          volume, old.text(), old.host);
+    }
     refuse(fmt::format(
-        "volume {0} may have data in {1}: {2} is not a host of the cluster, and no deployment record shows "
-        "whether it was one\n"
-        "If {3} has never had that volume, as in a new environment, pass `--allow-data-change {0}` once, or "
-        "limit the block to the environment that has: `previous if environment.name == \"NAME\" {{ ... }}`.\n"
-        "If {2} has the data, list it in `hosts` and `retired` until the data has moved.\n"
+        "{0}If {1} has never had that volume, as in a new environment, pass `--allow-data-change {2}` once, "
+        "or limit the block to the environment that has: `previous if environment.name == \"NAME\" {{ ... "
+        "}}`.\n"
         "If that data is lost, write `data = \"restore\"` or `data = \"leave\"` in the block.",
-        volume, old.text(), old.host, cluster_.name));
+        problem, cluster_.name, volume));
+  }
+
+  /// Returns whether no record, container or file shows that a volume has ever been deployed, or that it has
+  /// not.
+  bool has_no_trace(const model::Relocation& relocation) const {
+    if (!draft_.record.versions.empty() || !recorded_hosts(relocation.volume).empty()) return false;
+    const auto has_held_it = [&](const auto& old) {
+      return has_departed(old) || draft_.is_filled(old) || is_mounted(old);
+    };
+    return std::ranges::none_of(relocation.from, has_held_it);
   }
 
   void add_declared_move(const model::Relocation& relocation) {
@@ -410,7 +429,10 @@ class MoveFinder {
     });
     const bool is_in_place =
         std::ranges::all_of(relocation.to, [&](const auto& to) { return is_mounted(to); });
-    if (is_deployed && !has_source && !is_in_place && !recorded_hosts(name).empty()) {
+    if (is_in_place || (is_deployed && has_source)) return;
+    if (has_no_trace(relocation)) {  // even if it is not selected, for the same reason as above
+      refuse_unverifiable_move(name, *relocation.from.begin());
+    } else if (is_deployed && !recorded_hosts(name).empty()) {
       refuse_move(*relocation.from.begin(), "the volume has been deployed, but its data is not there");
     }
   }

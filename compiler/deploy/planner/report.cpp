@@ -192,6 +192,7 @@ void read_members(MemberReader& read, WorkloadReport& line) {
   read("last_run", line.last_run);
   read("next_run", line.next_run);
   read("hosts", line.hosts);
+  read("changed_secrets", line.changed_secrets);
   read("drift", line.drift);
 }
 

@@ -147,6 +147,7 @@ struct WorkloadReport : Report {
   std::string scheduler, id, summary;
   std::string last_run, next_run;
   Strings hosts, drift;
+  Strings changed_secrets;  ///< those of which the scheduler stores another value
 
   /// Returns the number of an app's tasks on an agent. A scheduler may know it by another name.
   std::size_t tasks_on(const std::string& name, const std::string& address) const;
@@ -165,6 +166,7 @@ Report& common_part(ReportLine& line);
 struct SecretCopy {
   std::string kind;  ///< of the user: "service", "agent" or "app"
   std::string user, secret;
+  bool is_selected = false;  ///< the deployment updates it
 };
 
 /// Everything that one host has reported.
@@ -172,7 +174,7 @@ struct HostReport {
   std::vector<ReportLine> lines;
   /// The directories and Docker volumes that hold valid data, among those of the pending `previous` blocks.
   std::set<std::string> filled_storage = {};
-  /// Those of the `excluded_copies` whose value differs from the one that the deployment delivers.
+  /// Those of the `copies_to_compare` whose value differs from the one that the deployment delivers.
   std::vector<SecretCopy> outdated_copies = {};
 
   /// Returns the last line of a kind, about `resource` unless that is empty. Returns null if there is none.

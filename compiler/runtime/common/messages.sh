@@ -55,9 +55,10 @@ log() { print_line "${log_prefix:+$log_prefix: }$*"; }
 # log_waiting WORD...: prints "waiting WORD..." on the standard error, or on HERD_PROGRESS if that is a pipe. herdc
 # shows such a line at once, and the rest of a log only after the script has ended.
 log_waiting() {
-  if [[ ! -p ${HERD_PROGRESS-} ]] || ! print_line "waiting $*" >>"$HERD_PROGRESS"; then
-    print_line "waiting $*" >&2
+  if [[ -p ${HERD_PROGRESS-} ]]; then
+    print_line "waiting $*" >>"$HERD_PROGRESS" && return 0 # it fails if the pipe cannot be opened
   fi
+  print_line "waiting $*" >&2
 }
 
 # log_error WORD...: prints a message on the standard error.

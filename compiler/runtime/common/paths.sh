@@ -17,3 +17,6 @@ make_state_directory() {
   [[ ! -d $state_root/$1 ]] || return 0
   install -d -m 0755 -- "$state_root" && install -d -m 0700 -- "$state_root/$1"
 }
+
+readonly daemon_file=$system_root/etc/docker/daemon.json
+readonly dockerd_pid_file=$system_root/run/docker.pid # dockerd writes it when it starts

@@ -7,6 +7,9 @@ import encryption/files encryption/stages host/ownership
 readonly handshake_wait_seconds=30
 # WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
 readonly max_handshake_age_seconds=180
+# A peer that has received data sends a packet within ten seconds, whatever its firewall does with that data. Source:
+# section 6.5.
+readonly keepalive_wait_seconds=12
 
 silent_peers=()            # the result of find_silent_peers
 declare -gA fitting_mtu=() # the result of find_narrow_paths, by the name of the peer
@@ -42,18 +45,49 @@ has_handshakes() {
 }
 
 # find_narrow_paths NAME...: sets `fitting_mtu` for those of the peers that small packets reach through the tunnel, but
-# not those of its MTU. A handshake is a small packet. Needs find_silent_peers.
+# not those of its MTU. A handshake is a small packet. The value is 0 for a running peer that cannot be tested, unless
+# the source has an `mtu`. Needs find_silent_peers.
 find_narrow_paths() {
-  local name mtu peer size
-  local -A name_of=()
+  local name counters
+  local -a connected=() unanswered=()
   fitting_mtu=()
   for name in "$@"; do
     if [[ -n ${peer_address[$name]-} ]] && ! is_listed "$name" "${silent_peers[@]}"; then
-      name_of[${peer_address[$name]}]=$name
+      connected+=("$name")
     fi
   done
-  ((${#name_of[@]} > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
+  ((${#connected[@]} > 0)) || return 0
+  counters=$(print_counters)
+  measure_paths "${connected[@]}"
+
+  for name in "${!fitting_mtu[@]}"; do
+    if [[ ${fitting_mtu[$name]} == 0 ]]; then
+      unanswered+=("$name")
+      unset "fitting_mtu[$name]"
+    fi
+  done
+  [[ -z $tunnel_mtu && ${#unanswered[@]} != 0 ]] || return 0
+
+  # A handshake outlasts its peer, which may also just have restarted.
+  wait_until "$keepalive_wait_seconds" have_all_sent "$counters" "${unanswered[@]}" || true
+  connected=()
+  for name in "${unanswered[@]}"; do
+    if have_all_sent "$counters" "$name"; then
+      connected+=("$name")
+    fi
+  done
+  measure_paths "${connected[@]}"
+}
+
+# measure_paths NAME...: adds the results of tunnel_mtu.pl to `fitting_mtu`.
+measure_paths() {
+  local name mtu peer size
+  local -A name_of=()
+  (($# > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
   mtu=${BASH_REMATCH[1]}
+  for name in "$@"; do
+    name_of[${peer_address[$name]}]=$name
+  done
 
   while read -r peer size; do
     fitting_mtu[${name_of[$peer]}]=$size
@@ -61,9 +95,34 @@ find_narrow_paths() {
     "${!name_of[@]}")
 }
 
+# Prints "KEY RECEIVED_BYTES SENT_BYTES" for each peer.
+print_counters() { wg show "$tunnel_interface" transfer 2>/dev/null || true; }
+
+# have_all_sent COUNTERS NAME...: tests whether a packet has arrived from each peer since print_counters printed those.
+have_all_sent() {
+  local name key bytes
+  local -A before=() now=()
+  while read -r key bytes _; do
+    before[${key:-none}]=$bytes
+  done <<<"$1"
+  while read -r key bytes _; do
+    now[$key]=$bytes
+  done < <(print_counters)
+  for name in "${@:2}"; do
+    key=${peer_key[${peer_address[$name]}]}
+    [[ ${now[$key]-0} != "${before[$key]-0}" ]] || return 1
+  done
+}
+
 # describe_narrow_path NAME
 describe_narrow_path() {
-  echo "the path to $1 loses the large packets of the tunnel; set \`encryption { mtu = ${fitting_mtu[$1]} }\`"
+  local name=$1 size=${fitting_mtu[$1]}
+  if ((size == 0)); then
+    echo "$name answers no ICMP echo request, so the path to it may lose the large packets of the tunnel unnoticed;" \
+      "allow ICMP between the hosts, or set an MTU that is known to fit, such as \`encryption { mtu = 1280 }\`"
+  else
+    echo "the path to $name loses the large packets of the tunnel; set \`encryption { mtu = $size }\`"
+  fi
 }
 
 # report_tunnel [--checks]: reports nothing if this deployment has no tunnel.

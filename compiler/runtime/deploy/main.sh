@@ -74,7 +74,6 @@ declare -gA operations=(
   ['restore_routes']='admitted restore_routes'
 
   ['note_failures']='admitted note_failures'
-  ['forget_dead_routes']='admitted forget_dead_routes'
   ['verify_services']='admitted verify_services'
   ['verify_routes']='admitted verify_routes'
 

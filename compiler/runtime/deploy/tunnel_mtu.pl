@@ -1,6 +1,6 @@
 # tunnel_mtu.pl INTERFACE OWN_ADDRESS MTU PEER_ADDRESS...: prints "PEER_ADDRESS SIZE" for each peer that answers ICMP
-# echo requests of SIZE bytes through the interface, but none of MTU bytes. One that answers none is left out, because
-# its firewall may drop them. Needs root.
+# echo requests of SIZE bytes through the interface, but none of MTU bytes. SIZE is 0 if it answers none at all.
+# Needs root.
 #
 # The socket is bound to the interface, so this works before the routes exist. Every Debian system has perl-base, but
 # not ping. Source: raw(7), and RFC 792.
@@ -64,4 +64,4 @@ for my $peer (pending_peers()) {
   receive_replies(0);
 }
 receive_replies(1);
-print "$_ $largest{$_}\n" for grep { $largest{$_} > 0 } pending_peers();
+print "$_ $largest{$_}\n" for pending_peers();

@@ -55,16 +55,6 @@ verify_routes() {
   done
 }
 
-# forget_dead_routes PROXY...: lets verify_routes judge the routes that had no healthy server before this run.
-forget_dead_routes() {
-  local proxy
-  for proxy in "$@"; do
-    if [[ -e $work/failures.$proxy ]]; then
-      sed -i '/,"name":"route",/d' -- "$work/failures.$proxy"
-    fi
-  done
-}
-
 # --- Running the checks ---
 
 # is_running_proxy SERVICE

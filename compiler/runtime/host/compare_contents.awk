@@ -2,11 +2,25 @@
 # contents.sh describes the record. Prints `held` or `emptied`, and then the lines for a new record.
 #
 # A volume is emptied if at most a tenth of the recorded files remain, unless the program has replaced them itself.
+# Only the entries before the line `more` count for that. The same holds for the bytes, but of the whole volume.
 
-BEGIN { max_samples = 256 }
+BEGIN {
+  max_samples = 256
+  byte_samples = 64
+  min_data_bytes = 1048576 # below that, a single file with settings can outweigh all others
+}
 
 # Names a file independently of its inode, so that a copy or a restore of it counts too.
 function fingerprint() { return $6 " " $3 " " $4 }
+
+# Tests for the name of a log or a temporary file, whose bytes come and go.
+function is_scratch(name) { return tolower(name) ~ /(^|[._-])(log|wal|journal|(ib)?tmp|temp|part)[0-9]*([._-]|$)/ }
+
+# Returns what the names in a series have in common, which differ in a number, a date or a hash.
+function series_of(name) {
+  gsub(/[0-9a-fA-F]*[0-9][0-9a-fA-F]*/, "#", name)
+  return name
+}
 
 FILENAME != "-" {
   if (FNR == 1) {
@@ -15,6 +29,9 @@ FILENAME != "-" {
   } else if ($1 == "count") {
     recorded_count = $2
     recorded_bytes = $3
+    recorded_data_bytes = $4
+  } else if ($1 == "share") {
+    shares[++share_count] = $0
   } else if ($1 == "file") {
     ++samples
     sample_identity[samples] = $2
@@ -30,6 +47,19 @@ FILENAME != "-" {
 }
 
 $1 == "more" { is_large = 1 }
+$1 == "incomplete" { is_incomplete = 1 }
+
+$1 == "file" {
+  size_by_identity[$2] = $3
+  fingerprints[fingerprint()] = 1
+  if (!is_scratch($6)) {
+    data_files[++data_count] = $0
+    data_size[data_count] = $3
+    data_bytes += $3
+  }
+}
+
+is_large { next }
 
 # `rm -r *` leaves the hidden entries, so those prove nothing.
 ($2 in was_recorded) && $5 == "visible" { has_survivor = 1 }
@@ -40,8 +70,6 @@ $1 == "file" {
   files[++count] = $0
   bytes += $3
   if ($5 == "visible") visible_files[++visible_count] = $0
-  size_by_identity[$2] = $3
-  fingerprints[fingerprint()] = 1
   size_of[$6] = $3
 }
 
@@ -78,6 +106,54 @@ function was_replaced_in_operation() {
   return has_survivor || is_large || (!had_directories && !is_nearly_none(count_rewritten()))
 }
 
+# Tests whether the file in the current line still has its data, or a copy of it does.
+function has_remained() {
+  return (($2 in size_by_identity) && size_by_identity[$2] > 0) || (fingerprint() in fingerprints)
+}
+
+# Sets `largest` by name, and `latest` to the time of the last change in each series, without the recorded names.
+function index_data_files(    i, is_recorded, series) {
+  for (i = 1; i <= share_count; ++i) {
+    $0 = shares[i]
+    is_recorded[$6] = 1
+  }
+  for (i = 1; i <= data_count; ++i) {
+    $0 = data_files[i]
+    if ($3 > largest[$6]) largest[$6] = $3
+    series = series_of($6)
+    if (!($6 in is_recorded) && $4 > latest[series]) latest[series] = $4
+  }
+}
+
+# Tests whether the file in the current line was rewritten, or is followed by another in its series.
+function has_successor() { return largest[$6] * 10 >= $3 || latest[series_of($6)] >= $4 }
+
+# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files end it.
+function has_lost_bytes(    is_new_loss, i, kept) {
+  if (share_count == 0 || kind == "replicated") return 0
+  is_new_loss = state != "emptied"
+  if (is_new_loss) {
+    if (is_incomplete || data_bytes * 10 >= recorded_data_bytes) return 0
+    index_data_files()
+  }
+  for (i = 1; i <= share_count; ++i) {
+    $0 = shares[i]
+    if (has_remained() || (is_new_loss && has_successor())) kept += $7
+  }
+  return kept * 10 <= byte_samples
+}
+
+# Picks bytes at equal distances, and prints the line of each file that has some, followed by their number.
+function print_shares(    step, position, i, end, hits) {
+  step = data_bytes / byte_samples
+  position = step / 2
+  for (i = 1; i <= data_count; ++i) {
+    end += data_size[i]
+    for (hits = 0; position < end; position += step) ++hits
+    if (hits > 0) print "share" substr(data_files[i], length("file") + 1), hits
+  }
+}
+
 # Prints at most `max_samples` of the lines, at equal distances.
 function print_sample(lines, total,    step, position) {
   step = total > max_samples ? total / max_samples : 1
@@ -85,9 +161,10 @@ function print_sample(lines, total,    step, position) {
 }
 
 END {
-  is_emptied = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
-  print is_emptied ? "emptied" : "held"
-  printf "count %d %.0f\n", count, bytes
+  has_lost_files = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
+  print has_lost_files || has_lost_bytes() ? "emptied" : "held"
+  printf "count %d %.0f %.0f\n", count, bytes, data_bytes
+  if (!is_incomplete && data_bytes >= min_data_bytes) print_shares()
   if (visible_count > 0) {
     print_sample(visible_files, visible_count)
   } else {

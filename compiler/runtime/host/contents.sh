@@ -2,7 +2,8 @@
 # Recording what each volume holds, to notice that it was emptied even after its program has written new files.
 #
 # The record `contents/KEY` starts with the line "STATE KIND NAME STORAGE". STATE is `held` or `emptied`, and KIND is
-# `single`, `replicated` or `transient`. The line "count FILES BYTES" and a sample from list_volume.pl follow.
+# `single`, `replicated` or `transient`. The line "count FILES BYTES DATA_BYTES" follows, where the last number leaves
+# out logs. Then come two samples from list_volume.pl: one of the bytes, in the lines `share`, and one of the entries.
 # Once a volume is emptied, those stay until its files return or the record is deleted. compare_contents.awk decides.
 import common/files common/messages common/paths common/project
 import host/data host/records host/space host/storage host/volume_files host/volume_states

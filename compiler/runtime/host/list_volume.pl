@@ -3,8 +3,11 @@
 #   file|directory IDENTITY SIZE MODIFIED visible|hidden NAME
 #
 # IDENTITY consists of the inode and its time of birth, because ext4 reuses inodes at once. An entry is hidden if a
-# part of its path starts with a dot. NAME is percent-encoded. After `$max_entries`, it prints `more` and stops. A
-# missing DIRECTORY is empty. Fails if DIRECTORY cannot be read.
+# part of its path starts with a dot. NAME is percent-encoded. A missing DIRECTORY is empty. Fails if DIRECTORY
+# cannot be read.
+#
+# After `$first_entries`, it prints `more`. It then continues until `$max_entries` or for `$max_further_seconds`, and
+# prints `incomplete` if that was not enough.
 #
 # A container can replace an entry at any time, so this follows no link, and opens only directories.
 # Sources: open(2) and statx(2), which Perl has no function for.
@@ -13,9 +16,12 @@ use Config;
 use Errno qw(ENOENT);
 use Fcntl qw(O_DIRECTORY O_NOFOLLOW O_RDONLY);
 
-my $max_entries = 10_000;
+my $first_entries = 10_000;
+my $max_entries = 100_000;
+my $max_further_seconds = 5;
 my $max_depth = 64;
 my $entries = 0;
+my ($deadline, $is_incomplete);
 
 my %statx_by_architecture = (x86_64 => 332, aarch64 => 291);
 my $SYS_statx = $statx_by_architecture{$Config{archname} =~ s/-.*//r};
@@ -40,14 +46,24 @@ sub print_entry {
   print join(' ', $type, "$inode:" . birth_of($path), $size, $modified, $is_hidden ? 'hidden' : 'visible', $name), "\n";
 }
 
+# Counts another entry, and returns whether it may still be listed.
+sub admit_entry {
+  if (++$entries == $first_entries + 1) {
+    print "more\n";
+    $deadline = time + $max_further_seconds;
+  }
+  $is_incomplete = $entries > $max_entries || ($deadline && time > $deadline);
+  return !$is_incomplete;
+}
+
 # Prints what is below an open directory. Returns whether it has a file of its own.
 sub list_directory {
   my ($directory, $depth, $is_in_hidden) = @_;
   my $has_file;
   opendir(my $names, path_of($directory)) or die "cannot list a directory: $!\n";
-  while ($entries <= $max_entries && defined(my $name = readdir $names)) {
+  while (!$is_incomplete && defined(my $name = readdir $names)) {
     next if $name eq '.' || $name eq '..' || ($depth == 0 && $name =~ /^\.herd-volume|^lost\+found\z/);
-    ++$entries;
+    admit_entry() or last;
     my $path = path_of($directory) . "/$name";
     my $is_hidden = $is_in_hidden || $name =~ /^\./;
     lstat $path or next;
@@ -63,4 +79,4 @@ sub list_directory {
 
 sysopen(my $root, "$ARGV[0]/", O_RDONLY | O_DIRECTORY) or exit($! == ENOENT ? 0 : 1);
 list_directory($root, 0, 0);
-print "more\n" if $entries > $max_entries;
+print "incomplete\n" if $is_incomplete;

@@ -13,6 +13,7 @@
 #   drained         exists while the host is drained, and contains `temporary` if it is expected back
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
+#   completed/      see service/completion.sh
 #   record          the deployment record, which only herdc and the playbook read
 #   revision        see deploy/revision.sh
 #   builds          see deploy/builds.sh

@@ -83,7 +83,7 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if is_guard && { [[ $job_action != keep ]] || find_guard_argument; }; then
+  if is_guard_due; then
     job_action=run
     return 0
   elif succeeded_at "$job_key"; then
@@ -94,13 +94,25 @@ decide_to_run() {
   fi
 
   job_action=run
-  if [[ ($run_state == running || $run_state == ended) && $run_key == "$job_key" ]]; then
+  if has_unrecorded_run; then
     add_change "an earlier deployment started this run; it is repeated only if it failed"
   elif [[ ${last_run[result]} == succeeded ]]; then
     add_change "the data is older than the last run, which ended ${last_run[detail]}"
   elif [[ ${last_run[key]} == "$job_key" ]]; then
     add_change "the last run failed ${last_run[detail]}"
   fi
+}
+
+# Tests whether the job is a guard that has changed, or that has to claim or to initialize a volume.
+is_guard_due() {
+  is_guard || return 1
+  [[ $job_action != keep ]] || find_guard_argument
+}
+
+# Tests whether a run of the present definition has started, and has no recorded result yet.
+has_unrecorded_run() {
+  [[ $run_key == "$job_key" ]] || return 1
+  [[ $run_state == running || $run_state == ended ]]
 }
 
 # --- Health ---

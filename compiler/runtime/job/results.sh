@@ -4,7 +4,7 @@
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
 import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings docker/flush
+import service/containers service/description service/settings docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -69,6 +69,8 @@ read_ended_run() {
     reason='stopped by a shutdown' # it has not finished its work, even if it has exited with status 0
   elif [[ $reason == 'exit code 0' ]] && has_stop_flag "$id" true; then
     reason='stopped before its end'
+  elif [[ $reason == 'exit code 0' ]] && may_have_been_shut_down "$id"; then
+    reason='Docker has restarted without live-restore, and may have stopped it'
   fi
   if [[ $reason == 'exit code 0' ]]; then
     set_last_run "$id" "$run_key" succeeded "$ended"

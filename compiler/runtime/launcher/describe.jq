@@ -10,6 +10,7 @@ def without_internal_names:
 $ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
 | (.has_data, .claimable) |= (. != "")
 | .hosts |= (. // "" | split(" "))
+| .changed_secrets |= (split(" ") | unique)
 | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
   else .action = if $health == "absent" then "add" else "update" end end
 | with_entries(select(.value | IN("", [], false) | not))

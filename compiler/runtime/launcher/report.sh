@@ -26,7 +26,7 @@ describe() {
   local -a members=(
     --arg kind "$kind" --arg scheduler "$scheduler" --arg id "$id" --arg method "$method" --arg health "$health"
     --arg summary "$summary" --arg drift "$drift" --arg notes "$notes" --arg error "$error"
-    --arg last_run "$last_run" --arg next_run "$next_run"
+    --arg last_run "$last_run" --arg next_run "$next_run" --arg changed_secrets "$changed_secrets"
   )
   if is_read_only && [[ $kind == app ]]; then
     members+=(--arg hosts "$hosts")

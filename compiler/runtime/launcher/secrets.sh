@@ -27,3 +27,16 @@ print_secret() {
     printf %s "$REPLY"
   fi
 }
+
+# note_other_value NAME: reports that the scheduler stores another value of a secret, or of one of the
+# `secret_templates`. The name of a template is a digest of its text, so any of its secrets may have changed.
+note_other_value() {
+  local rest=${secret_templates[$1]-} placeholder='[$][{]secret:([^|}]+)(.*)'
+  if [[ -z $rest ]]; then
+    add_changed_secret "$1"
+  fi
+  while [[ $rest =~ $placeholder ]]; do
+    rest=${BASH_REMATCH[2]}
+    add_changed_secret "${BASH_REMATCH[1]}"
+  done
+}

@@ -27,6 +27,8 @@ drift=''   # explains why that is not the declared count
 record=''  # the new launch record, as JSON
 blocker='' # why there is no rollback
 
+changed_secrets='' # the names of those of which the scheduler stores another value, separated by spaces
+
 # The health.
 health=''
 failures=''             # the errors of tasks
@@ -39,7 +41,7 @@ hosts=''                # the host of each running task
 
 reset_state() {
   exists='' marker='' marked='' live_count='' owner='' recorded_digest='' recorded_count=''
-  declared_count='' digest='' method='' drift=''
+  declared_count='' digest='' method='' drift='' changed_secrets=''
   health='' failures='' causes='' last_run='' next_run='' summary=''
 }
 
@@ -74,6 +76,7 @@ set_health() { health=$1; }
 set_failures() { failures=$1; }
 set_causes() { causes=$1; }
 set_summary() { summary=$1; }
+add_changed_secret() { changed_secrets+=${changed_secrets:+ }$1; }
 
 add_change() { printf '%s\n' "$*" >>"$work/changes"; }
 

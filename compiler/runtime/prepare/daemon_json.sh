@@ -4,8 +4,6 @@
 import common/lists common/messages common/paths docker/client
 import prepare/dockerd prepare/log_limits prepare/packages prepare/steps
 
-readonly daemon_file=$system_root/etc/docker/daemon.json
-
 declare -gA daemon_settings=() # those of the file that matter here; see read_settings.jq
 missing_settings=()            # the names of those to add; add_settings.jq has the values
 

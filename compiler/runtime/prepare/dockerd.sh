@@ -4,10 +4,9 @@ import common/paths
 
 # Returns the PID of dockerd in REPLY. Fails if there is no PID file.
 pid_of_dockerd() {
-  local file=$system_root/run/docker.pid
   REPLY=''
-  if [[ -r $file ]]; then
-    read -r REPLY <"$file" || true # the file has no final newline
+  if [[ -r $dockerd_pid_file ]]; then
+    read -r REPLY <"$dockerd_pid_file" || true # the file has no final newline
   fi
   [[ -n $REPLY ]]
 }

@@ -32,7 +32,7 @@ require_adoptable() {
       "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   require_same_mounts "$id"
   require_whole_project
-  if ! has_completed "$id"; then # its successor does the same work again
+  if ! seems_completed "$id"; then # its successor does the same work again
     require_no_changed_files "$id"
   fi
 }

@@ -54,20 +54,24 @@ check_volume_contents() {
 # describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
 describe_loss() {
   local name=$1 storage=$2
-  echo "volume $name has lost nearly all files that it had in $storage; run \`herdc deploy --restore $name\`, or" \
-    "accept that with \`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set" \
-    "\`transient = true\`"
+  echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
+    "\`herdc deploy --restore $name\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set \`transient = true\`"
 }
+
+# has_lost_every_file INDEX
+has_lost_every_file() { is_recorded_volume "$1" && ! has_files "${volume_storage[$1]}" && is_emptied_volume "$1"; }
 
 # Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
 require_filled_volumes() {
   local id=${container_named[$service]-} i storage
-  if [[ -n $job ]] || { [[ -n $id ]] && is_running "$id"; }; then
+  [[ -z $job ]] || return 0
+  if [[ -n $id ]] && is_running "$id"; then
     return 0
   fi
   for i in "${!volume_storage[@]}"; do
     storage=${volume_storage[i]}
-    if is_recorded_volume "$i" && ! is_given_up "$storage" && ! has_files "$storage" && is_emptied_volume "$i"; then
+    if has_lost_every_file "$i" && ! is_given_up "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
         "\`herdc deploy --restore ${volume[$i.name]}\`, or use $(init_option "$storage") to start $service with an" \
         "empty volume"

@@ -111,6 +111,7 @@ await_health() {
     inspect_role "$role"
     check_health "$id" 1
     if has_completed "$id"; then
+      record_completion "$id"
       return "$converged"
     elif ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
       may_crash "$id" || return "$failed"

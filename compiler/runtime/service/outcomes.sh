@@ -2,7 +2,7 @@
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
 import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
 import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
-import service/volumes
+import service/completion service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -14,6 +14,9 @@ check_service_outcomes() {
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
+  if [[ -n $id ]] && has_completed "$id"; then # it may have outlasted its deployment
+    record_completion "$id"
+  fi
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"
   declared_checks

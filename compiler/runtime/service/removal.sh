@@ -94,6 +94,6 @@ release_claim() {
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
   rm -f -- "$state_root/state/$name"{,.moved,.staged,.updated} {"$names_root","$mounted_names_root"}/"$name"
-  rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
+  rm -f -- "$owners/$deployment"/{completed,kept-stopped,services}/"$name"
   flush_host_files
 }

@@ -12,7 +12,7 @@ set_masters() { masters=$1; }
 
 engine_health() {
   load live chronos/health.jq
-  if [[ $mode == status ]]; then
+  if is_read_only; then # a deployment without changes is judged by its dry run
     examine_run
   fi
 }

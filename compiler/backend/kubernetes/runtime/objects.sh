@@ -78,7 +78,7 @@ encode_secrets() {
 # Sets `revision`, and `secret` if the values have changed. The revision is a time instead of a digest, because everyone
 # who can read a pod could use a digest to guess the values.
 compare_secrets() {
-  local data
+  local data key
   secret='' revision=''
   [[ -n $keys ]] || return 0
   if ! delivers_secrets; then
@@ -92,6 +92,10 @@ compare_secrets() {
     jq -rs '.[0] as $data | .[1] | select(.data == $data).metadata.annotations["herdc/secrets"] // ""')
   [[ -z $revision ]] || return 0
 
+  for key in $(printf '%s\n' "$data" "$live_secret" |
+    jq -rs '.[1].data as $live | .[0] | to_entries[] | select(($live[.key] // .value) != .value).key'); do
+    note_other_value "${key%.env}"
+  done
   revision=$(date -u +%FT%T.%NZ)
   secret=$(printf '%s' "$data" |
     jq --slurpfile declared "$work/declared" --arg revision "$revision" --arg name "$instance" \
@@ -113,9 +117,24 @@ compare_pull_secret() {
     abort "$could_not_run" "cannot read the Secret of $id"
   [[ $live != *"\"$data\""* ]] || return 0
 
+  if [[ -n $live ]]; then
+    note_changed_passwords "$live"
+  fi
   pull_secret=$(printf '%s' "$data" | jq -R --slurpfile declared "$work/declared" --arg name "$instance.registry" \
     '{apiVersion: "v1", kind: "Secret", type: "kubernetes.io/dockerconfigjson", data: {".dockerconfigjson": .},
       metadata: {$name, labels: $declared[0][-1].metadata.labels}}')
+}
+
+# note_changed_passwords LIVE_SECRET: reports the secret of each login that the live Secret has in another form.
+note_changed_passwords() {
+  local live=$1 i config
+  for ((i = 0; i < ${#logins[@]}; i += 3)); do
+    config=$(print_docker_config "${HERD_SECRETS-}" "${logins[i]}") || continue
+    if printf '%s\n' "$config" "$live" | jq -es '(.[1].data[".dockerconfigjson"] | @base64d | fromjson.auths) as $live
+      | any(.[0].auths | to_entries[]; ($live[.key] // .value) != .value)' &>/dev/null; then
+      add_changed_secret "${logins[i + 2]}"
+    fi
+  done
 }
 
 # --- Comparing ---

@@ -30,6 +30,7 @@ read_secrets() {
 
 # Gives the desired job a new revision if a secret has changed. --status does not read the values.
 compare_secrets() {
+  local live_revision key
   new_revision=''
   if ((${#secrets[@]} == 0)) || ! delivers_secrets; then
     return 0
@@ -37,10 +38,15 @@ compare_secrets() {
 
   read_secrets
   fetch variable "/v1/var/nomad/jobs/$job"
-  query values --slurpfile variable "$work/variable" --arg live "$(query live '.Meta["org.herdc.secrets"]')" \
+  live_revision=$(query live '.Meta["org.herdc.secrets"]')
+  query values --slurpfile variable "$work/variable" --arg live "$live_revision" \
     'to_entries[] | select(.value != $variable[0].Items["\($live)/\(.key)"]) | "secret \(.key): changed"' \
     >"$work/changes"
   [[ -s $work/changes ]] || return 0
+  for key in $(query values --slurpfile variable "$work/variable" --arg live "$live_revision" \
+    'to_entries[] | select(($variable[0].Items["\($live)/\(.key)"] // .value) != .value).key'); do
+    note_other_value "$key"
+  done
   new_revision=$(timestamp)
   set_meta secrets "$new_revision"
 }

@@ -8,6 +8,11 @@ refused 'it still accepts cleartext' herdc status
 assert_equal "the stage of a host with all handshakes" listening "$(on ops110 cat /etc/herd/wireguard/e2e.stage)"
 on ops120 iptables -D INPUT -s "$(address_of ops100)" -p udp -j DROP
 
+log "a host that drops ICMP cannot be tested"
+on ops120 iptables -I INPUT -p icmp -j DROP
+refused 'answers no ICMP echo request' herdc deploy --yes
+on ops120 iptables -D INPUT -p icmp -j DROP
+
 log "a path with an MTU of 1400 is noticed before the tunnel carries traffic, and afterwards"
 narrow_path() { on ops120 iptables -t raw "$1" PREROUTING -i herd0 -p udp -m length --length 1401: -j DROP; } # -I|-D
 narrow_path -I

@@ -14,11 +14,12 @@ log "a declared move does not count as never deployed"
 replace_hosts
 sed -i '/^volume \(db-data\|uploads\) /s| }$|, previous { at = ["ops100:/srv/old"], data = "move" } }|
   /^volume uploads /s|/srv/old|/srv/older|' "$source/cluster.herd"
-refused "\`herdc deploy --restore db-data\`" herdc deploy --yes "${slow[@]}"
-assert_empty "the hosts that run db" running_on db
+refused 'volume db-data may have had data in ops100:/srv/old' herdc deploy --yes "${slow[@]}"
 sed -i 's|, previous {[^}]*}||' "$source/cluster.herd"
 
 log "each volume is refused until it is restored"
+refused "\`herdc deploy --restore db-data\`" herdc deploy --yes "${slow[@]}"
+assert_empty "the hosts that run db" running_on db
 refused "\`herdc deploy --restore uploads\`" herdc deploy --yes --restore db-data "${slow[@]}"
 assert_empty "the hosts that run web" running_on web
 deploy --restore uploads "${slow[@]}"

@@ -79,3 +79,12 @@
   ansible.builtin.fail:
     msg: The deployment has stopped because of the error above.
   when: herd_has_failed
+
+- name: Report the judgement
+  ansible.builtin.fail:
+    msg: |-
+      {% for failure in herd_failures %}
+      {{ failure }}
+      {% endfor %}
+      All selected hosts have the new version, but the cluster is not healthy.
+  when: herd_failures | length > 0
