@@ -27,6 +27,8 @@ herdc_integration_test(ansible SET integration SMOKE)
 herdc_integration_test(ansible_apps SET integration)
 herdc_test(integration/ansible_guard SET extended COMMAND Python3::Interpreter
            ${CMAKE_CURRENT_SOURCE_DIR}/ansible_guard.py)
+herdc_test(integration/ansible_judgement SET extended COMMAND Python3::Interpreter
+           ${CMAKE_CURRENT_SOURCE_DIR}/ansible_judgement.py)
 herdc_integration_test(audit SET integration SMOKE)
 herdc_integration_test(boot SET integration TIMEOUT 1800)
 herdc_integration_test(checkout SET integration)

@@ -130,6 +130,7 @@ PLAYBOOK = """
     herd_targets: []
     herd_steps: []
     herd_done: []
+    herd_failures: []
   tasks:
     - import_role: { name: herd, tasks_from: finish }
       vars: { herd_has_failed: false, herd_is_first: false }

@@ -67,6 +67,8 @@ cp "$HERD_SECRETS/blob" "$HERD_SECRETS/word"
 launch 2
 assert_output 'contains a NUL byte'
 echo rotated >"$HERD_SECRETS/word"
+launch 0 --dry-run --json
+assert_output '"changed_secrets":["word"]'
 launch 0
 assert_output 'k8s/lab_echo.v1: replace' "secret/$app: changed"
 same "$(inside $app sh -c 'echo $WORD; cat /run/secrets/word')" $'rotated\nrotated' "the secret"

@@ -50,6 +50,8 @@ wait_for 60 "the restarted tasks" serves 'v2 red,v2 red'
 log "a changed secret replaces the tasks, and a rollback restores the old value"
 web v2 'upgrade { minimum_health_capacity = 0.5 }'
 echo bad >"$HERD_SECRETS/word"
+launch 0 --dry-run --json
+assert_output '"changed_secrets":["word"]'
 launch 1
 assert_output 'secret word: changed'
 wait_for 60 "the restored secret" serves 'v2 red,v2 red'

@@ -29,10 +29,12 @@
       {{ herd_resources | selectattr('kind', 'in', ['setup', 'service', 'agent', 'launcher']) | list if herd_host in herd_selected else
          herd_declared | selectattr('kind', '==', 'service') | selectattr('active') | selectattr('name', 'in', herd_coverage.dependents) | list }}
   block:
-    # The scripts then use the installed copies of the secrets.
+    # An excluded host has received no secrets. Without their directory, its scripts use the installed copies.
     - name: Wait until all services and routes are healthy
       ansible.builtin.shell: |
+        {% if herd_host not in herd_selected %}
         rm -rf {{ herd_directory | quote }}/secrets
+        {% endif %}
         {{ herd_probe_words | map('quote') | join(' ') }}
       vars:
         herd_host: "{{ item }}"
