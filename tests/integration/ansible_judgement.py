@@ -84,7 +84,8 @@ PLAYBOOK = """
         verdicts: >-
           {{%- set found = [] -%}}
           {{%- for one in herd_findings -%}}
-            {{%- set _ = found.append('warning' if one.is_warning else 'recoverable' if one.may_recover else 'failure') -%}}
+            {{%- set failure = 'recoverable' if one.may_recover else 'failure' -%}}
+            {{%- set _ = found.append('warning' if one.is_warning else failure) -%}}
           {{%- endfor -%}}
           {{{{ found }}}}
 """
@@ -104,7 +105,8 @@ def inventory():
             "herd_reports": one["reports"],
             "herd_answer": {"rc": one["status"], "stdout_lines": [json.dumps(line) for line in one["reports"]]},
         }
-    shared = {"herd_cluster": CLUSTER, "herd_selected": ["a"], "herd_outdated_secrets": [], "herd_changes_tunnel": False}
+    shared = {"herd_cluster": CLUSTER, "herd_selected": ["a"], "herd_outdated_secrets": [],
+              "herd_changes_tunnel": False}
     return {"cases": {"hosts": cases, "vars": shared}, "herd_hosts": {"hosts": {"a": {}, "b": {}}}}
 
 

@@ -55,10 +55,15 @@ log() { print_line "${log_prefix:+$log_prefix: }$*"; }
 # log_waiting WORD...: prints "waiting WORD..." on the standard error, or on HERD_PROGRESS if that is a pipe. herdc
 # shows such a line at once, and the rest of a log only after the script has ended.
 log_waiting() {
-  if [[ -p ${HERD_PROGRESS-} ]]; then
-    print_line "waiting $*" >>"$HERD_PROGRESS" && return 0 # it fails if the pipe cannot be opened
+  if ! send_progress "waiting $*"; then
+    print_line "waiting $*" >&2
   fi
-  print_line "waiting $*" >&2
+}
+
+# send_progress LINE: fails unless HERD_PROGRESS is a pipe that can be opened.
+send_progress() {
+  [[ -p ${HERD_PROGRESS-} ]] || return 1
+  print_line "$1" >>"$HERD_PROGRESS"
 }
 
 # log_error WORD...: prints a message on the standard error.
