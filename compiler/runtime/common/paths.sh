@@ -16,6 +16,7 @@ readonly state_root=$system_root/var/lib/herd
 readonly run_root=$system_root/run/herd # locks, and whatever must not survive a reboot
 readonly unit_directory=$system_root/etc/systemd/system
 readonly system_hosts_file=$system_root/etc/hosts
+readonly dockerd_pid_file=$system_root/run/docker.pid # dockerd writes it when it starts
 
 # The table, by the names of its rows.
 declare -gA layout=()      # the path up to its list in braces, if it has one
