@@ -67,10 +67,10 @@ Phrases describe_service(const Revision& revision, model::ServiceView service) {
   }
   const auto health = service.health();
   const auto request = health.protocol() == "TCP" ? "TCP" : health.path().value_or("/");
-  phrases.push_back(
-      describe_health_check(health.command() ? join(health.command().to_vector(), " ")
-                            : health         ? request
-                                     : image::health_command(revision.model, revision.images, *service)));
+  phrases.push_back(describe_health_check(
+      health.command() ? join(health.command().to_vector(), " ")
+      : health         ? request
+                       : image::inherited_check(revision.model, revision.images, *service).command));
   return phrases;
 }
 

@@ -20,14 +20,23 @@ std::string command_of(dockerfile::Instruction check) {
   return join(words, " ");
 }
 
+/// Returns the value of `--interval`, or "" if the instruction has none.
+std::string interval_of(const dockerfile::Instruction& check) {
+  constexpr std::string_view prefix = "--interval=";
+  for (const auto& flag : check.flags) {
+    if (flag.text.starts_with(prefix)) return flag.text.substr(prefix.size());
+  }
+  return "";
+}
+
 }  // namespace
 
-std::string health_command(const model::Model& model, const Contexts& images,
-                           const model::Declaration& workload) {
+InheritedCheck inherited_check(const model::Model& model, const Contexts& images,
+                               const model::Declaration& workload) {
   for (const auto id : model::image_lineage(model, workload)) {
     if (const auto* settings = model::settings_of(model, id);
         settings != nullptr && !settings->health.empty()) {
-      return join({settings->health.begin() + 1, settings->health.end()}, " ");
+      return {.command = join({settings->health.begin() + 1, settings->health.end()}, " "), .interval = ""};
     }
     const auto found = images.contexts.find(id);
     if (found == images.contexts.end()) continue;
@@ -35,10 +44,11 @@ std::string health_command(const model::Model& model, const Contexts& images,
     const auto chain =
         dockerfile::stage_chain(dockerfile::parse(context.files.front().bytes), context.options);
     for (const auto& instruction : chain | std::views::reverse) {
-      if (instruction.keyword == "HEALTHCHECK") return command_of(instruction);
+      if (instruction.keyword != "HEALTHCHECK") continue;
+      return {.command = command_of(instruction), .interval = interval_of(instruction)};
     }
   }
-  return "";
+  return {};
 }
 
 bool has_shell(const model::Model& model, const Contexts& images, const model::Declaration& workload) {

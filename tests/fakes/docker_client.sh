@@ -361,7 +361,7 @@ create_container() {
 
   set_limits
   if [[ -z ${flag['--no-healthcheck']-} && -n ${flag['--health-cmd']-}${db[$image.has_check]-} ]]; then
-    put "$id.has_check" yes "$id.check_timing" '0 0'
+    put "$id.has_check" yes
   fi
   printf -v value '%s\n' "${flags[@]}"
   now
@@ -434,6 +434,13 @@ remove_container() {
   done
 }
 
+# exec_in_container CONTAINER PROGRAM...: only the program of the health check can fail.
+exec_in_container() {
+  find_container "$1" || return
+  is_up "$id" || fail "Container $id is not running"
+  [[ ${2-} != health-check || ${db[$id.real_health]:-${db[$id.health]}} == healthy ]]
+}
+
 # --- Looking at containers ---
 
 inspect_container() {
@@ -441,7 +448,6 @@ inspect_container() {
   find_container "$1" || return
   case ${flag[--format]-} in
     'id {{.ID}}'*) ;;
-    *Health*Log*) echo "${db[$id.health_log]-}" && return ;;
     *Destination*) echo "${db[$id.targets]-}" && return ;;
     '') echo "[{\"Id\":\"$id\",\"Config\":{},\"HostConfig\":{},\"NetworkSettings\":{}}]" && return ;;
     *) give_up ;;
@@ -453,7 +459,8 @@ inspect_container() {
     finished "${db[$id.finished]:-$never}" exit_reason "${db[$id.exit_reason]:-exit code ${db[$id.exit_code]:-0}}" \
     image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db["$id.memory-swap"]}" \
     cpus "${db[$id.cpus]}" restart "${db[$id.restart]}" auto_remove "${db[$id.auto_remove]}" \
-    check_timing "${db[$id.check_timing]-}" arguments "${db[$id.arguments]}" \
+    check_timing "${db[$id.check_timing]:-30000000000 0 0}" check_test "${db[$id.check_test]:-CMD,health-check,}" \
+    shell "${db[$id.shell]-}" arguments "${db[$id.arguments]}" \
     has_start_error "${db[$id.has_start_error]-}" user "${db[$id.user]-}"
   for network in ${db[$id.networks]}; do
     ip=''
@@ -602,7 +609,7 @@ run_command() {
       find_container "${operands[0]}" && require_free_name "${operands[1]}" &&
         put "name.${db[$id.name]}" '' "name.${operands[1]}" "$id" "$id.name" "${operands[1]}"
       ;;
-    exec) find_container "${operands[0]}" && { is_up "$id" || fail "Container $id is not running"; } ;;
+    exec) exec_in_container "${operands[@]}" ;;
     logs | diff) print_field "$command" ;;
     wait) print_field exit_code ;;
     events) echo 'container health_status' ;;

@@ -15,8 +15,16 @@ def requests(path):
         return [json.loads(line) for line in lines]
 
 
+def is_check(request):
+    variables = request["path"].endswith("/exec") and request["body"].get("Env") or []
+    return any(variable.startswith("HERD_CHECK=") for variable in variables)
+
+
 def writing(recorded):
-    return [r for r in recorded if r["method"] not in ("GET", "HEAD")]
+    """Returns the requests that can change something. The checks of a service do not."""
+    checks = {r["path"].split("/")[2] for r in recorded if is_check(r)}  # the fake's exec has the ID of its container
+    return [r for r in recorded if r["method"] not in ("GET", "HEAD") and not is_check(r)
+            and r["path"] not in [f"/exec/{container}/start" for container in checks]]
 
 
 def asked(body):

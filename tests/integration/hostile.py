@@ -15,7 +15,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
-from created import requests  # noqa: E402
+from created import requests, writing  # noqa: E402
 
 TEMPLATE = """\
 cluster hostile {{
@@ -225,7 +225,7 @@ def same(table, directory):
         problems.append(f"tmpfs: {body['HostConfig']['Tmpfs']}")
     if body["HostConfig"]["Sysctls"] != {"kernel.sem": SYSCTL}:
         problems.append(f"sysctls: {body['HostConfig']['Sysctls']}")
-    second = [r for r in requests(directory / "machine/2.requests") if r["method"] not in ("GET", "HEAD")]
+    second = writing(requests(directory / "machine/2.requests"))
     if second:
         problems.append(f"a second run changed something: {second[0]['method']} {second[0]['path']}")
     if (directory / "machine/3.out").read_text().strip():

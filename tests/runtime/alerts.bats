@@ -87,3 +87,55 @@ END
   [[ $stderr =~ ^[0-9]+$ ]] || fail "the test alert was not requested: $stderr"
   refute_file "$HERD_ROOT/run/herd/shop.test-alert"
 }
+
+# report: runs report.sh with a probe that prints $FAKE/reports, and sets `probes` to the number of probes so far.
+report() {
+  run_bash prometheus/report 'run_probe() { echo >>"$FAKE/probes"; cat "$FAKE/reports"; }; group=ops; report_main'
+  assert_status 0
+  probes=$(wc -l <"$FAKE/probes")
+}
+
+set_probed_health() { write_file "$FAKE/reports" "{\"kind\":\"service\",\"resource\":\"web\",\"health\":\"$1\"}"; }
+
+start_reporting() {
+  docker fake image app:1
+  docker run --detach --name=web --label=org.herdc.service=web app:1
+  set_probed_health healthy
+  report
+}
+
+@test "a report without a failure is repeated three times, and one with a failure is not" {
+  local metrics=$HERD_ROOT/run/herd-reports/shop/report.prom counts=''
+  start_reporting
+  set_probed_health unhealthy
+  write_file "$HERD_ROOT/run/herd/shop.test-alert" 7
+  report
+  grep -q '^herd_healthy.* 1$' "$metrics"
+  grep -q '^herd_test{request="7"}' "$metrics"
+  for _ in 1 2 3 4; do
+    report
+    counts+=$probes
+  done
+  assert_equal "$counts" 1123
+  grep -q '^herd_healthy.* 0$' "$metrics"
+}
+
+check_change() { # CODE PROBES
+  restore_host reporting
+  eval "$1" >/dev/null
+  report
+  assert_equal "$probes" "$2"
+}
+
+@test "a change of the host is reported at once" {
+  start_reporting
+  save_host reporting
+  each_row check_change <<'END'
+    docker run --detach --name=task app:1                      | 1
+    docker stop web                                            | 2
+    docker restart web                                         | 2
+    docker fake set web health=unhealthy                       | 2
+    fail_docker 'ps *'                                         | 2
+    write_file "$HERD_ROOT/var/lib/herd/owners/shop/drained"   | 2
+END
+}

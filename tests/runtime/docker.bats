@@ -8,7 +8,6 @@ load harness
   docker network create net
   docker run --detach --name=web --network=net --memory=1m $'--env=A=1\nstate dead' '--label=l=50% \n+&' \
     --mount=type=bind,source=/etc,target=/ro,readonly '--mount=source=v,"target=/a, b"' web:1 'x,y' '' z
-  docker fake set web health_log=refused
   run_bash docker/networks '
     list_containers; id=${container_named[web]}
     inspect_containers "$id"; inspect_containers "$id"
@@ -17,9 +16,9 @@ load harness
     for field in state memory env.A label.l mounts all_mounts mount.1.target; do
       printf "[%s]" "${container[$id.$field]}"
     done
-    learn_networks_of "$id"; is_on_network "$id" net; print_health_log web'
-  assert_equal "$output" $'[v][x,y][][z][running][1048576][1\nstate dead][50% \\n+&][ 1][ 0 1][/a, b]refused'
-  assert_equal "$(calls | cut -d ' ' -f 2 | paste -sd ' ')" 'ps container container'
+    learn_networks_of "$id"; is_on_network "$id" net'
+  assert_equal "$output" $'[v][x,y][][z][running][1048576][1\nstate dead][50% \\n+&][ 1][ 0 1][/a, b]'
+  assert_equal "$(calls | cut -d ' ' -f 2 | paste -sd ' ')" 'ps container'
 }
 
 check_answer() { # CONTAINER_CODE CODE STATUS_AND_OUTPUT

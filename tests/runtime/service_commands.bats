@@ -114,11 +114,11 @@ END
 
 @test "a container gets its whole start period, even if --wait is shorter" {
   write_service web '--restart=always --env=FAKE=starting checked:1'
-  on_docker --after 'start *' 'put "$id.check_timing" "2000000000 1000000000"'
+  on_docker --after 'start *' 'put "$id.check_timing" "10000000000 0 0"'
   web --wait=1
   assert_status 1
   assert_output 'container web is unhealthy (state: running, health starting)'
-  assert_file "$HERD_ROOT/proc/uptime" '1003.00 0.00'
+  assert_file "$HERD_ROOT/proc/uptime" '1010.00 0.00'
 }
 
 @test "the host sends the requests of an HTTP check" {

@@ -168,20 +168,18 @@ read_container_mount() {
 mounted_storage() { REPLY=${container[$1.mount.$2.volume]:-${container[$1.mount.$2.source]}}; }
 
 # container_arguments ID ARRAY_NAME: fills an array with the arguments that follow the image.
-container_arguments() {
-  local -n result=$2
-  local rest=${container[$1.arguments]}
+container_arguments() { container_list "$1" arguments "$2"; }
+
+# container_list ID FIELD ARRAY_NAME: fills an array with the words of `arguments`, `check_test` or `shell`.
+container_list() {
+  local -n result=$3
+  local rest=${container[$1.$2]}
   result=()
   while [[ -n $rest ]]; do
     url_decode "${rest%%,*}"
     result+=("$REPLY")
     rest=${rest#*,}
   done
-}
-
-# print_health_log NAME: prints the output of the last health checks that Docker has run in a container.
-print_health_log() {
-  docker container inspect --format '{{with .State.Health}}{{range .Log}}{{println .Output}}{{end}}{{end}}' "$1"
 }
 
 # print_mount_points ID: prints the paths in a container at which Docker has mounted or created something.
@@ -192,7 +190,7 @@ print_mount_points() {
 }
 
 # await_container_event ID SECONDS: waits until a new container stops or has a first verdict of its health check, for
-# at most SECONDS. One such call replaces an inspection every second. It may also return early.
+# at most SECONDS. It may also return early.
 await_container_event() {
   local id=$1 seconds=$2 events
   exec {events}< <(

@@ -2,8 +2,8 @@
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory service/contents
 import service/adoptable service/changes service/completion service/containers service/data_guards service/description
-import service/gate service/inputs service/isolation service/limits service/names service/network service/options
-import service/outcomes service/phase service/secrets service/settings service/volumes
+import service/gate service/health service/inputs service/isolation service/limits service/names service/network
+import service/options service/outcomes service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -68,8 +68,9 @@ is_restart_pending() {
 # has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
 # container, and neither is the answer of a program that is still starting.
 has_drifted() {
-  local status=0
-  is_running "$1" && [[ ${container[$1.health]} =~ ^(healthy|none)$ ]] && ! has_two_containers || return 1
+  local id=$1 status=0
+  ((${#drift_check[@]} > 0)) && is_running "$id" && ! has_two_containers || return 1
+  [[ ${container[$id.health]} =~ ^(healthy|none)$ ]] || passes_check "$id" || return 1
   run_drift_check || status=$?
   ((status == 1))
 }

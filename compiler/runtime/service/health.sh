@@ -1,19 +1,26 @@
 # shellcheck shell=bash
 # Whether a container is healthy.
 #
-# There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
-# HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
-# container only has to keep running, or to complete; see completion.sh.
-import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
-import service/completion service/containers service/create service/definition service/image service/options
-import service/peers service/secrets service/settings
+# There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
+# which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
+# has to keep running, or to complete; see completion.sh.
+#
+# This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
+import common/messages common/this_host common/untrusted common/waiting docker/answers docker/checks docker/containers
+import docker/images service/completion service/containers service/create service/definition service/image
+import service/options service/peers service/secrets service/settings
 
-readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
+# These are in seconds. An image must not be able to delay a deployment for good.
+readonly max_image_start_period=1800
+readonly max_image_check_timeout=60
+readonly max_retry_seconds=10 # after this time, a `command` that has failed is not tried again
+
+readonly default_check_timeout=30 default_check_retries=3 # those of Docker
 readonly brief_trial_seconds=10
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
-check_output='' # why the last request has failed
+check_output='' # why the last check has failed
 
 # The next two functions tell the kind of the check from the definition and the image.
 has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
@@ -32,50 +39,108 @@ request_check_of() {
   [[ -n $REPLY && ${container[$1.health]} == none ]]
 }
 
-# check_health ID [ATTEMPTS]: sets the variables above for an inspected container. By default, a request is sent as
-# often as its check allows.
+# check_health ID [ATTEMPTS]: runs the check of an inspected container, and sets the variables above. By default, a
+# check that fails is repeated as often as its `retries` allow.
 check_health() {
-  local id=$1 protocol port timeout start_period retries name path attempt
-  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
+  local id=$1 attempts=${2-} has_failed=''
   health=${container[$id.health]} check_output=''
-  is_running "$id" && request_check_of "$id" || return 0
+  is_running "$id" || return 0
+  if request_check_of "$id"; then
+    send_requests "$id" "$REPLY" "$attempts" || has_failed=yes
+  elif [[ $health != none ]]; then
+    run_health_command "$id" "$attempts" || has_failed=yes
+  else
+    return 0
+  fi
 
-  health=unhealthy
-  [[ $REPLY =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 0
-  read -r protocol port timeout start_period retries name path <<<"$REPLY"
-  for ((attempt = 1; attempt <= ${2:-10#$retries}; ++attempt)); do
+  if [[ -z $has_failed ]]; then
+    health=healthy
+  elif is_starting "$id"; then
+    health=starting
+  else
+    health=unhealthy
+  fi
+}
+
+# send_requests ID DESCRIPTION ATTEMPTS: tests whether a request succeeds, and otherwise sets `check_output`.
+# DESCRIPTION is the result of request_check_of. ATTEMPTS may be empty.
+send_requests() {
+  local id=$1 description=$2 attempts=$3 protocol port timeout retries name path attempt
+  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
+  [[ $description =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 1
+  read -r protocol port timeout _ retries name path <<<"$description"
+  for ((attempt = 1; attempt <= ${attempts:-10#$retries}; ++attempt)); do
     if ((attempt > 1)); then
       sleep 1
     fi
     if check_output=$(timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
       service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
-      health=healthy
       return 0
     fi
   done
-
   check_output="$protocol check of $ip:$port: ${check_output:-no response within $timeout ms}"
-  seconds_since "${container[$id.started]}"
-  if ((REPLY < 10#$start_period)); then
-    health=starting
+  return 1
+}
+
+# run_health_command ID ATTEMPTS: works like send_requests for a `command`.
+run_health_command() {
+  local id=$1 attempts=$2 deadline=$((SECONDS + max_retry_seconds)) retries seconds attempt status
+  local -a command
+  health_command_of "$id" command
+  read -r _ _ retries <<<"${container[$id.check_timing]}"
+  attempts=${attempts:-$((retries > 0 ? retries : default_check_retries))}
+  command_timeout_of "$id"
+  seconds=$REPLY
+
+  for ((attempt = 1; attempt <= attempts && SECONDS <= deadline; ++attempt)); do
+    if ((attempt > 1)); then
+      sleep 1
+    fi
+    status=0
+    run_in_container container_message "$id" "$seconds" "${command[@]}" || status=$?
+    if ((status == 0)); then
+      check_output=''
+      return 0
+    fi
+    check_output=${REPLY:-the command exited with status $status, and printed nothing}
+  done
+  return 1
+}
+
+# command_timeout_of ID: returns in REPLY the time limit of a `command`, in whole seconds. It includes one second for
+# the start of the Docker client.
+command_timeout_of() {
+  local nanoseconds
+  read -r _ nanoseconds _ <<<"${container[$1.check_timing]}"
+  REPLY=$((nanoseconds > 0 ? (nanoseconds - 1) / 1000000000 + 1 : default_check_timeout))
+  if [[ -z ${flag_value['health-timeout']-} ]] && ((REPLY > max_image_check_timeout)); then
+    REPLY=$max_image_check_timeout
   fi
+  REPLY=$((REPLY + 1))
 }
 
 # passes_check ID
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
+# is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
+is_starting() {
+  local id=$1 start_period
+  [[ ${container[$id.health]} == none || ${container[$id.health]} == starting ]] || return 1
+  start_period_of "$id"
+  start_period=$REPLY
+  seconds_since "${container[$id.started]}"
+  ((REPLY < start_period))
+}
+
 # start_period_of ID: returns in REPLY for how many seconds a container counts as `starting` while its check fails.
 start_period_of() {
-  local id=$1 period=0 interval=0
+  local id=$1 nanoseconds
   if request_check_of "$id" && [[ $REPLY =~ ^[A-Z]+\ [0-9]+\ [0-9]+\ ([0-9]+)\  ]]; then
     REPLY=$((10#${BASH_REMATCH[1]}))
     return 0
   fi
-  read -r period interval <<<"${container[$id.check_timing]:-0 0}" # in nanoseconds
-  if ((interval <= 0)); then
-    interval=30000000000 # Docker's default
-  fi
-  REPLY=$(((period + interval) / 1000000000))
+  read -r nanoseconds _ <<<"${container[$id.check_timing]}"
+  REPLY=$((nanoseconds / 1000000000))
   if [[ -z ${flag_value['health-start-period']-} ]] && ((REPLY > max_image_start_period)); then
     REPLY=$max_image_start_period
   fi
@@ -154,8 +219,24 @@ has_become_healthy() {
   elif [[ $health == none ]]; then
     [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
   else
-    [[ $health == healthy ]]
+    [[ $health == healthy ]] && has_settled "$id" "$steady"
   fi
+}
+
+# has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
+# it counts only after `ready`, or once Docker has a result too.
+has_settled() {
+  local id=$1 steady=$2
+  settle_time
+  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
+  seconds_since "${container[$id.started]}"
+  ((REPLY > settle_seconds)) # both times are rounded down
+}
+
+# Returns in REPLY the seconds of `ready`, unless this run waits for less.
+settle_time() {
+  time_limit
+  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
 }
 
 # is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
@@ -173,12 +254,13 @@ is_out_of_time() {
 
 # pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
 pause_after_start() {
-  local id=$1 seconds=$((settle_seconds < options[wait] ? settle_seconds : options[wait]))
+  local id=$1
+  settle_time
+  local seconds=$REPLY
   if has_request_check; then
     return 0 # a request needs the container's address
   elif has_command_check; then
-    time_limit
-    await_container_event "$id" "$REPLY"
+    await_container_event "$id" "$seconds"
   else
     sleep "$((seconds < 5 ? seconds : 5))"
   fi
@@ -190,6 +272,8 @@ pause_between_checks() {
   local id=$1 seconds_left=$((REPLY - $2))
   if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
     wait_until 5 passes_check "$id" || true
+  elif [[ $health != none ]] && (($2 >= 10 && seconds_left > 5)); then
+    sleep 2 # a command takes CPU time from a program that starts slowly
   else
     sleep 1
   fi
@@ -199,14 +283,16 @@ pause_between_checks() {
 
 # show_log NAME: prints the last output of a container and of its health check, without the secrets.
 show_log() {
-  local name=$1 output=$check_output
+  local name=$1
   log_error "last log lines of container $name:"
   container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
-  if [[ -z $output ]]; then
-    output=$(print_health_log "$name")
-  fi
-  if [[ -n $output ]]; then
+  show_check_output
+}
+
+# Prints why the last check has failed, if it has.
+show_check_output() {
+  if [[ -n $check_output ]]; then
     log_error "last health check output:"
-    hide_secrets <<<"$output" | grep . | tail -n 5 | log_quoted
+    hide_secrets <<<"$check_output" | { grep . || true; } | tail -n 5 | log_quoted
   fi
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
+import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
 import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
 import service/volumes
 
@@ -51,27 +51,15 @@ run_drift_check() {
 
 # execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
 execute_check() {
-  local seconds=$1 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line status=0
+  local seconds=$1 line status=0
   check_message=''
-  line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:2}") || status=$?
+  run_in_container container_first_line "${id_of[$service]}" "$seconds" "${@:2}" || status=$?
+  line=$REPLY
   if ((status == over_limit)); then
-    kill_marked_processes "$id" "$marker"
     check_message="it was killed, or has not finished within $seconds s"
   elif ((status != 0)); then
     line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
     check_message=${line::max_check_message_bytes}
   fi
   return "$status"
-}
-
-# kill_marked_processes ID VARIABLE=VALUE: kills the processes of a container that have this in their environment.
-# Docker leaves a command running when its client ends, so a check that hangs would pile up.
-kill_marked_processes() {
-  local namespace=$system_root/proc/${container[$1.pid]}/ns/pid marker=$2 file process
-  while read -r file; do
-    process=${file%/environ}
-    if [[ $process/ns/pid -ef $namespace ]]; then
-      kill -s KILL "${process##*/}" 2>/dev/null || true
-    fi
-  done < <(timeout --kill-after=1 5 grep -lzxF -- "$marker" "$system_root"/proc/[0-9]*/environ 2>/dev/null)
 }

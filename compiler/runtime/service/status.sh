@@ -50,9 +50,7 @@ show_status() {
     definition_state="out of date ($action)"
   fi
   log "$state, started ${container[$id.started]%.*}, definition $definition_state"
-  if [[ -n $check_output ]]; then
-    log "$(hide_secrets <<<"$check_output")"
-  fi
+  show_check_output
   if [[ ${container[$id.restarts]} != 0 ]]; then
     log "Docker has restarted the container ${container[$id.restarts]} times"
   fi

@@ -191,7 +191,7 @@ void ServiceConverter::add_health_check() {
   block_.put("health", "command", words, check.path());
   // Each key with Docker's default, and then herd's.
   for (const auto& [key, theirs, ours] : std::to_array<std::array<const char*, 3>>(
-           {{"interval", "30s", "10s"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}})) {
+           {{"interval", "30s", "1m"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}})) {
     if (const auto value = duration_of(check[key].text(theirs)); value != duration_of(ours)) {
       block_.put("health", key, value, check[key].path());
     }

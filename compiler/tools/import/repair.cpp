@@ -64,8 +64,9 @@ bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) 
 
 /// Returns whether a service has a port or a health check, or is a database with a volume.
 bool is_server(const pipeline::Cluster& cluster, const Block& block, model::ServiceView service) {
-  const bool has_inherited_check = !image::health_command(cluster.model, cluster.images, *service).empty() &&
-                                   !block.has_item("docker_flags", "--no-healthcheck");
+  const bool has_inherited_check =
+      !image::inherited_check(cluster.model, cluster.images, *service).command.empty() &&
+      !block.has_item("docker_flags", "--no-healthcheck");
   bool writes_volume = false;
   for (const auto& [path, mount] : service.mounts()) writes_volume |= !mount.read_only().is_true();
   return !service.ports().empty() || service.health() || has_inherited_check ||

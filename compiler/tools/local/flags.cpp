@@ -226,4 +226,12 @@ void apply(const Flag& flag, Document& service) {
   }
 }
 
+void shorten_default_interval(std::string_view image_interval, Document& service) {
+  const auto* own = service.find("healthcheck.interval");
+  const std::string_view interval = own != nullptr ? std::string_view(*own->as_string()) : image_interval;
+  if (interval != "60s" && interval != "1m") return;
+  apply({"health-interval", "2s"}, service);
+  apply({"health-retries", "30"}, service);  // a minute, for which a deployment waits too
+}
+
 }  // namespace herdc::local

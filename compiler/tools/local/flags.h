@@ -24,6 +24,11 @@ std::vector<Flag> task_flags(const model::Model& model, const Unit& unit, std::s
 /// Adds `flag` to the definition of a Compose service, unless it does not apply locally.
 void apply(const Flag& flag, artifact::Document& service);
 
+/// Makes Docker check a Compose service every few seconds if it would do so once a minute, which is the
+/// default. Compose waits for Docker's result, unlike a deployment. `image_interval` is that of the image's
+/// HEALTHCHECK.
+void shorten_default_interval(std::string_view image_interval, artifact::Document& service);
+
 /// Returns a string that Compose does not interpolate.
 artifact::Document literal(std::string_view text);
 

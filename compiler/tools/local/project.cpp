@@ -157,10 +157,11 @@ class Generator {
       if (unit.hosts.empty() && unit.job.config()) add_job_config(unit, service);
       add_secrets(unit, i, proxy, service);
       if (i == 0) publish(unit, unit.proxy ? proxy.urls : urls_of(unit), service);
+      const auto inherited = image::inherited_check(model_, input_.images, *unit.view);
       const auto* check = service.find("healthcheck");
-      if (check != nullptr ? check->find("test") != nullptr
-                           : !image::health_command(model_, input_.images, *unit.view).empty()) {
+      if (check != nullptr ? check->find("test") != nullptr : !inherited.command.empty()) {
         checked_.insert(unit.id);
+        shorten_default_interval(inherited.interval, service);
       }
     }
     add_start(unit);

@@ -1,6 +1,10 @@
 # shellcheck shell=bash
 # machines/GROUP/report.sh, which publishes the report of `herdc status` about this host as metrics.
-import common/entries common/messages common/paths common/project common/this_host
+import common/entries common/messages common/paths common/project common/this_host docker/containers host/records
+
+# The probe takes seconds of CPU time, so a report without a failure stands for this many further runs, unless the host
+# changes. The times in stdlib/prometheus/prometheus.herd allow for that.
+readonly max_reuses=3
 
 # Set by the script.
 group='' # the name of the group of machines
@@ -13,7 +17,8 @@ report_usage() {
 Usage: $script_name
 
 Examine this host as \`herdc status\` does, and write the result to /run/herd-reports/$deployment/report.prom, where the
-node exporter reads it. The timer that prepare.sh installs runs this script.
+node exporter reads it. The timer that prepare.sh installs runs this script. If the last report has no failure
+and no container has changed, up to $max_reuses runs repeat that report.
 
 Environment:
   HERD_HOST  Name of this host (default: the short host name)
@@ -46,13 +51,63 @@ report_main() {
 
 # print_metrics DIRECTORY: uses an empty directory for the probe.
 print_metrics() {
-  local scratch=$1 status=0 marker=$run_root/$deployment.test-alert
-  run_probe "$scratch" >"$scratch/reports" || status=$?
-  awk -v status="$status" "${runtime_files['prometheus/metrics.awk']}" "$scratch/reports"
+  local scratch=$1 marker=$run_root/$deployment.test-alert
+  local results=$run_root/$deployment.report-results
+  local reuses_file=$run_root/$deployment.report-reuses # "COUNT STATE", where STATE is from before the last probe
+  local state reuses=$max_reuses previous_state=''
+
+  state=$(print_host_state | cksum)
+  if [[ -s $reuses_file ]]; then
+    read -r reuses previous_state <"$reuses_file"
+  fi
+  if ((reuses < max_reuses)) && [[ $state == "$previous_state" ]] && has_no_failure "$results"; then
+    reuses=$((reuses + 1))
+  else
+    print_results "$scratch" >"$scratch/results"
+    mv -f -- "$scratch/results" "$results"
+    reuses=0
+  fi
+  echo "$reuses $state" >"$reuses_file"
+
+  cat -- "$results"
   echo "herd_report_time_seconds $EPOCHSECONDS"
   if [[ -s $marker ]]; then # see deploy/alerts.sh
     echo "herd_test{request=\"$(<"$marker")\"} 1"
   fi
+}
+
+# Prints what a deployment, a drain, a crash or the run of a job changes, and Docker's results of the health checks.
+print_host_state() {
+  local id field
+  local -a ids=()
+  echo "$generated_directory" # that of the release
+  cat -- "$owners/$deployment/drained" 2>&1 || true
+  if ! list_containers; then
+    echo 'Docker does not respond'
+    return 0
+  fi
+
+  for id in "${container_ids[@]}"; do
+    if [[ ${container[$id.service_label]} != '""' ]]; then # not the tasks of a scheduler
+      ids+=("$id")
+    fi
+  done
+  inspect_containers "${ids[@]}" 2>/dev/null || true
+  for id in "${ids[@]}"; do
+    for field in name state started health; do
+      echo "${container[$id.$field]-}"
+    done
+  done
+}
+
+# has_no_failure FILE: tests the output of print_results.
+has_no_failure() { [[ -s $1 ]] && ! grep -qE '^herd_(healthy\{.* 0$|check_failed|report_failed)' -- "$1"; }
+
+# print_results DIRECTORY: runs the probe, and prints its metrics.
+print_results() {
+  local scratch=$1 status=0
+  run_probe "$scratch" >"$scratch/reports" || status=$?
+  awk -v status="$status" "${runtime_files['prometheus/metrics.awk']}" "$scratch/reports"
 }
 
 # run_probe DIRECTORY: prints the reports of machines/deploy.sh for the generated directory of this script.
