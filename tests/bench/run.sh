@@ -9,6 +9,7 @@
 #                                   Compare deployments to real hosts with `ssh` and Compose instead; requires root.
 #                                   deploy-cpu.sh lists the jobs.
 #   tests/bench/run.sh --hook       Compare the pre-commit hook with `git status` in a large repository instead
+#   tests/bench/run.sh --idle       Measure the CPU time of a host that receives no request instead; requires root
 #   tests/bench/run.sh --proxy      Measure the proxy with 5,000 routes and with 2,000 tasks instead; requires root
 #   tests/bench/run.sh --install    Measure a build with DNS, DHCP and PXE for 10,000 hosts instead
 #   tests/bench/run.sh --engines    Measure a build of 10,000 apps for Nomad and for Kubernetes instead
@@ -43,5 +44,6 @@ if [[ ${1-} == --deploy-cpu ]]; then
   fi
   HERDC_BENCH_JOBS=$* exec tests/scenarios/run.sh tests/bench/deploy-cpu.sh
 fi
+[[ ${1-} != --idle ]] || exec tests/scenarios/run.sh tests/bench/deploy-idle.sh
 [[ ${1-} != --proxy ]] || exec tests/bench/proxy.sh "${@:2}"
 exec python3 tests/bench/measure.py "$@"

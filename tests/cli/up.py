@@ -58,6 +58,16 @@ class Up(Case):
         self.assertNotIn("/srv", self.result.out)
         self.assertIn("scheduled or manual job: backup, restore\n", self.result.err)
 
+    def test_compose_does_not_wait_for_the_default_interval_of_a_check(self):
+        self.example("web")
+        services = self.printed()
+        for name in "db", "edge", "web.server1":  # the check of a service, of a recipe and of a Dockerfile
+            self.assertEqual(services[name]["healthcheck"]["interval"], "2s")
+
+    def test_another_interval_is_kept(self):
+        self.cluster(more=service("slow", 'health { command = ["true"], interval = 20s }'))
+        self.assertEqual(self.printed()["slow"]["healthcheck"]["interval"], "20s")
+
     def test_apps_run_without_their_scheduler(self):
         self.example("factual")
         services = self.printed()

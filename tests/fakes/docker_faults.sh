@@ -25,9 +25,8 @@ if [[ "$1 $2" == 'container inspect' && -e /tmp/hiccup-now ]]; then
   rm /tmp/hiccup-now
   exit 1
 fi
-if [[ "$1 $2" == 'container inspect' && -e /tmp/unhealthy ]]; then
-  /usr/bin/docker "$@" | sed 's/^health healthy$/health unhealthy/'
-  exit
+if [[ "$1 $2" == 'exec --env=HERD_CHECK='* && -e /tmp/unhealthy ]]; then
+  exit 1
 fi
 if [[ $1 == run && -x /tmp/bin/gate ]]; then # a fake gate replaces the container
   /tmp/bin/gate "${@: -6}"

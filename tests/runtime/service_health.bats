@@ -29,6 +29,7 @@ check_report() { # FIELDS HEALTH CHECKS
     health=unhealthy real_health=healthy                                | healthy   | 2
     health=starting real_health=healthy                                 | healthy   | 2
     health=starting real_health=unhealthy                               | starting  | 4
+    health=starting real_health=unhealthy check_timing=0                | starting  | 4
     health=starting real_health=unhealthy started=2020-01-01T00:00:00Z  | unhealthy | 4
     health=healthy state=exited                                         | exited    | 0
 END

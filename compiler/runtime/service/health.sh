@@ -16,6 +16,7 @@ readonly max_image_check_timeout=60
 readonly max_retry_seconds=10 # after this time, a `command` that has failed is not tried again
 
 readonly default_check_timeout=30 default_check_retries=3 # those of Docker
+readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
 
 # The results of check_health.
@@ -141,7 +142,11 @@ start_period_of() {
   fi
   read -r nanoseconds _ <<<"${container[$id.check_timing]}"
   REPLY=$((nanoseconds / 1000000000))
-  if [[ -z ${flag_value['health-start-period']-} ]] && ((REPLY > max_image_start_period)); then
+  if [[ -n ${flag_value['health-start-period']-} ]]; then
+    return 0
+  elif ((REPLY == 0)); then
+    REPLY=$default_image_start_period
+  elif ((REPLY > max_image_start_period)); then
     REPLY=$max_image_start_period
   fi
 }

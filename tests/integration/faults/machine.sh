@@ -70,6 +70,8 @@ filter_inspect() {
   printf '[[ $* != "container inspect --format id "* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' "$1"
 }
 
+fail_checks='[[ $* != "exec --env=HERD_CHECK="* ]] || exit 1' # a hook that makes every container unhealthy
+
 # Restores the engine's socket two seconds after a hook has moved it away.
 docker_restarts() {
   (
@@ -181,7 +183,7 @@ test_adopted_and_unhealthy() {
   description="an adopting container is unhealthy while other hosts are down: "
   description+="the rollback is deferred until they are reachable"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
-  inject "$(filter_inspect 's/^health .*/health unhealthy/')"
+  inject "$fail_checks"
   run_variant old keeper --adopt --wait 1
   assert_status 3
   assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
@@ -340,8 +342,8 @@ test_slow_start() {
   description="a container is still starting when --wait expires: its start period is honoured"
   run_variant old web
   inject '[[ $* != "start web" ]] || date +%s >/tmp/out.started
-    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) ||
-    '"$(filter_inspect 's/^health .*/health starting/')"
+    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) || '"$fail_checks
+    $(filter_inspect 's/^health .*/health starting/')"
   run_variant new web --wait 1
   assert_status 0
   assert_containers "web running always new"
@@ -408,7 +410,7 @@ test_broken_while_another_is_down() {
   edited keeper alone-old '/^gate=(/,/^)/d'
   edited keeper alone-new '/^gate=(/,/^)/d; s/LEVEL=old/LEVEL=new/'
   run_variant old alone-old
-  inject "$(filter_inspect 's/^health .*/health unhealthy/')"
+  inject "$fail_checks"
   run_variant old alone-new --wait 1
   assert_status 1
   assert_containers "keeper running always old,keeper.failed exited no new"

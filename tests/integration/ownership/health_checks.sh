@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 core=$sent/tree/core
 export HERD_SECRETS=$sent/secrets
-checked() { printf 's|^  mounts \\{ "/data".*|&\\n  health { start_period = 2s, interval = 1s, %s }|' "$1"; }
+checked() { printf 's|^  mounts \\{ "/data".*|&\\n  health { start_period = 2s, interval = 1h, %s }|' "$1"; }
 inspect() { "$docker" container inspect --format "$1" db; }
 assert_health() {
   call 0 probe '' '' "$release" 'service:db=core/db.sh --status'
@@ -27,8 +27,8 @@ before=$(settings)
 # shellcheck disable=SC2016 # no shell may expand it
 compile production "$(checked 'command = ["/busybox", "test", "$A \& \\"b\\"", "!=", ""]')"
 expect 0 "$core/db.sh"
-format='{{.State.Health.Status}} {{index .Config.Healthcheck.Test 0 }} {{index .Config.Healthcheck.Test 3}}'
-[[ $(inspect "$format") == "healthy CMD \$A & \"b\"" ]] ||
+format='{{.Config.Healthcheck.Interval}} {{index .Config.Healthcheck.Test 0 }} {{index .Config.Healthcheck.Test 3}}'
+[[ $(inspect "$format") == "1h0m0s CMD \$A & \"b\"" ]] ||
   fail "wrong health check: $(inspect '{{json .Config.Healthcheck}}')"
 diff <(echo "$before") <(settings) || fail "the container has other settings"
 [[ $(inspect '{{.Id}}') == "$(inspect '{{.Config.Hostname}}')"* ]] || fail "the host name is that of the template"
@@ -41,6 +41,18 @@ log "a failing command is rolled back"
 compile production "$(checked 'command = ["/busybox", "false"]')"
 expect 1 "$core/db.sh" --wait 3
 logged "the previous container is running again"
+
+log "the status has the present result of a command, and a command that hangs is killed"
+echo 'exit 0' >/srv/rows/check
+compile production "$(checked 'command = ["/busybox", "sh", "/data/check"], timeout = 2s, retries = 1')"
+expect 0 "$core/db.sh" --wait 20
+assert_health healthy
+echo 'echo out of order; exit 1' >/srv/rows/check
+expect 3 "$core/db.sh" --status
+logged "out of order"
+echo '/busybox sleep 4321' >/srv/rows/check
+assert_health unhealthy
+[[ $("$docker" top db) != *4321* ]] || fail "the check is still running"
 
 log "an HTTP check sends its path and host name"
 cat >/srv/rows/respond <<'END'

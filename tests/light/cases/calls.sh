@@ -35,25 +35,27 @@ count() { grep -cE -- "^($1)( |\$)" "$calls" || true; }
 # assert_calls LABEL COUNT REGEX
 assert_calls() { [[ $(count "$3") == "$2" ]] || fail "$1: expected $2 of '$3' in $(cut -c -100 "$calls")"; }
 
-# check_probe LABEL: runs the commands that only probe the host. Sets $probe_calls to the number of calls of each.
+# check_probe LABEL COMMAND_CHECKS: runs the commands that only probe the host. Sets $probe_calls to the number of calls
+# of each, apart from those that run a health check.
 check_probe() {
   : >"$calls"
   expect 0 workstation herdc status
   assert_calls "a probe of $1" 1 'ps|container ls'
   assert_calls "a probe of $1" 1 '(container )?inspect'
-  probe_calls="$(count '.*') in status"
+  assert_calls "a probe of $1" "$2" exec
+  probe_calls="$(($(count '.*') - $2)) in status"
 
   : >"$calls"
   deploy
   assert_matches '^No changes\.'
-  probe_calls+=", $(count '.*') in a deployment without changes"
+  probe_calls+=", $(($(count '.*') - $(count exec))) in a deployment without changes"
   report "calls with $1: $probe_calls"
 }
 
 log "a probe of one service"
 add_service http http
 deploy
-check_probe "1 service"
+check_probe "1 service" 0
 calls_for_one=$probe_calls
 
 log "nine services that share a new image"
@@ -67,7 +69,7 @@ assert_calls "the deployment" 1 '(image )?pull'
 assert_calls "the deployment" 0 '(image )?load'
 
 log "a probe of ten services"
-check_probe "10 services"
+check_probe "10 services" 3
 [[ $probe_calls == "$calls_for_one" ]] || fail "a probe makes calls for each service: $(cut -c -100 "$calls")"
 
 log "a replacement by the service's script; the tag is that of the first image, which costs one more call"

@@ -4,7 +4,7 @@ start_requests wiki.test.example.com
 client holders
 
 moved() { [[ $(holder) == ops* && $(holder) != "$had" ]]; }
-is_spare() { [[ $(on "$had" docker inspect --format '{{.State.Health.Status}}' edge-address) == healthy ]]; }
+is_spare() { on "$had" docker exec edge-address keepalived-start health; }
 
 # expect_failover LABEL COMMAND…: sets $had to the host that has the virtual IP, runs COMMAND, and measures the outage.
 expect_failover() {
