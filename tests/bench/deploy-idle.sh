@@ -11,7 +11,7 @@ cgroup=$cgroups/${WORK##*/}-ops100
 
 cpu_ms() { awk '$1 == "usage_usec" { printf "%d\n", $2 / 1000 }' "$cgroup/cpu.stat"; }
 
-# Prints when the report for the alerts has last run the probe. It starts no process on the host, which would be counted.
+# Prints when the report for the alerts has last run the probe. A process on the host would be counted.
 last_probe() { stat --format=%Y "/proc/${machine_pid[ops100]}/root/run/herd/"*.report-results; }
 
 has_probed_since() { sleep 1 && (($(last_probe) > $1)); } # TIME

@@ -2,8 +2,8 @@
 # Running the command of a check in a container, so that it does not outlive its time limit.
 import common/paths common/untrusted docker/containers
 
-# run_in_container READER ID SECONDS COMMAND...: runs a command in an inspected container, and returns its output in REPLY.
-# READER is a function of answers.sh, such as container_message. Returns the status of the command, or `over_limit`.
+# run_in_container READER ID SECONDS COMMAND...: runs a command in an inspected container, and returns its output in
+# REPLY. READER is a function of answers.sh, such as container_message. The status is the command's, or `over_limit`.
 run_in_container() {
   local reader=$1 id=$2 seconds=$3 marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM status=0
   REPLY=$("$reader" "$seconds" exec "--env=$marker" "$id" "${@:4}") || status=$?

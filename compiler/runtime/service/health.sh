@@ -6,9 +6,9 @@
 # has to keep running, or to complete; see completion.sh.
 #
 # This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
-import common/messages common/this_host common/untrusted common/waiting docker/answers docker/checks docker/containers
-import docker/images service/completion service/containers service/create service/definition service/image
-import service/options service/peers service/secrets service/settings
+import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
+import service/completion service/containers service/create service/definition service/image service/options
+import service/peers service/secrets service/settings
 
 # These are in seconds. An image must not be able to delay a deployment for good.
 readonly max_image_start_period=1800

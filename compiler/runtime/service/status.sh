@@ -3,7 +3,7 @@
 import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
 import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
 import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
-import service/reports service/secrets service/settings service/stop service/volumes
+import service/reports service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
