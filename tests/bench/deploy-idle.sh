@@ -4,7 +4,7 @@
 # The targets, in milliseconds of CPU time per minute.
 target_with_alerts=5000
 target_without_alerts=2000
-settle_seconds=60 # Docker 25 and later check more often in a container's start period
+settle_seconds=10 # until Docker has the first result of each check
 
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
 cgroup=$cgroups/${WORK##*/}-ops100
@@ -57,6 +57,6 @@ measure "the starter with alerts" "$target_with_alerts" await_probe
 
 cp "$WORK/starter.herd" "$source/cluster.herd"
 deploy --build-network host --prune
-sleep 10
-measure "the starter" "$target_without_alerts" sleep 120
+sleep "$settle_seconds"
+measure "the starter" "$target_without_alerts" sleep 60
 ((${#misses[@]} == 0)) || fail "these miss their targets: ${misses[*]}"
