@@ -3,7 +3,7 @@
 import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
 import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
 import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
-import service/reports service/secrets service/settings service/stop service/volumes
+import service/reports service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -50,9 +50,7 @@ show_status() {
     definition_state="out of date ($action)"
   fi
   log "$state, started ${container[$id.started]%.*}, definition $definition_state"
-  if [[ -n $check_output ]]; then
-    log "$(hide_secrets <<<"$check_output")"
-  fi
+  show_check_output
   if [[ ${container[$id.restarts]} != 0 ]]; then
     log "Docker has restarted the container ${container[$id.restarts]} times"
   fi
