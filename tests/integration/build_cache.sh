@@ -10,7 +10,7 @@ require_herdc
 require "$docker" dockerd buildah busybox runc
 isolate "$@"
 
-export HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=tcp://127.0.0.1:2375 # any remote engine is a server
+export HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock
 if [[ -d /etc/docker ]]; then
   mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
 fi
@@ -32,6 +32,7 @@ printf '%s\n' '[containers]' 'default_ulimits = ["nofile=1024:1024", "nproc=1024
 mkdir -p "$WORK"/{bin,home,project/app,other,meanwhile-context}
 install /dev/stdin "$WORK/bin/docker" <<END
 #!/bin/bash
+export DOCKER_HOST=$DOCKER_HOST
 case \${DOCKER_BUILDKIT-}:\$* in
   0:*Client.Version*) exec echo 26.1.0 ;;
   0:buildx*) exit 1 ;;
@@ -82,7 +83,12 @@ build_other() {
 }
 
 builder=docker
-build_app() { PATH=$WORK/bin:$PATH "$WORK/project/generated/demo/images/build.sh" --builder=$builder &>"$WORK/out"; }
+
+# The script takes the engine for that of a server.
+build_app() {
+  local script=$WORK/project/generated/demo/images/build.sh
+  DOCKER_HOST=ssh://server PATH=$WORK/bin:$PATH "$script" --builder="$builder" &>"$WORK/out"
+}
 
 # Builds, sets $dependencies to the UUID of that step, and removes the image, as images/gc.sh eventually does.
 build_and_remove() {

@@ -243,7 +243,7 @@ END
   stub buildah "case \$1 in
     --version) echo buildah version 1.33 ;;
     images) cat \"\$FAKE/records\" ;;
-    build) echo $id_a >\"\${*: -4:1}\" && echo '--> 0123456789bc' && echo 'ID: 0123456789b' >>\"\$FAKE/records\" ;;
+    build) printf '%s\n' '--> 0123456789bc' ${id_a#*:} && echo 'ID: 0123456789b' >>\"\$FAKE/records\" ;;
     push) IFS=: read -r _ file _ <<<\"\$4\" && echo reg/app:$tag id=$id_a >\"\$file\" ;;
   esac"
   run_script images/build.sh --builder=buildah

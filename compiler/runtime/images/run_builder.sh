@@ -2,7 +2,7 @@
 # Building the selected image. Whichever builder runs, the image ends up in the Docker engine.
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
-# to which the builder writes the ID of the image.
+# which receives the ID of the image.
 import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
 import images/builders images/cache images/catalog images/checkout images/engine images/options
 
@@ -22,14 +22,17 @@ run_builder() {
   if [[ -n $build_network ]] && ! is_hermetic; then
     arguments+=("--network=$build_network")
   fi
-  arguments+=(--iidfile "$work/id" --file "$work/Dockerfile")
-
-  forget_image "$selected_reference" # the builder moves the tag
   if [[ ${builder_of[$selected_name]} == buildah ]]; then
     builder=buildah
   elif has_buildkit; then
     builder=buildkit
   fi
+  if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
+    arguments+=(--iidfile "$work/id")
+  fi
+  arguments+=(--file "$work/Dockerfile")
+
+  forget_image "$selected_reference" # the builder moves the tag
   watch_build_cache "$builder"
   case $builder in
     buildah) build_with_buildah "$work" "${arguments[@]}" ;;
@@ -126,7 +129,7 @@ pull_private_bases() {
 # build_with_buildah WORK ARG...: buildah has an image store of its own, so the parents are copied there, and the result
 # is copied back.
 build_with_buildah() {
-  local work=$1 parent
+  local work=$1 parent id
   for parent in "${selected_parents[@]}"; do
     docker save --output "$work/parent.tar" "${reference_of[$parent]}" || return
     buildah_archive pull --quiet "docker-archive:$work/parent.tar" >/dev/null || return
@@ -134,8 +137,10 @@ build_with_buildah() {
 
   # The OCI format cannot store HEALTHCHECK and SHELL.
   with_login '' buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" \
-    "${@:2}" "$work/context" || return
-  buildah_archive push --quiet "$(<"$work/id")" "docker-archive:$work/image.tar:$selected_reference" || return
+    "${@:2}" "$work/context" | tee -- "$work/output" || return
+  id=$(tail -n 1 -- "$work/output") || return
+  echo "sha256:$id" >"$work/id" || return
+  buildah_archive push --quiet "sha256:$id" "docker-archive:$work/image.tar:$selected_reference" || return
   docker_quiet load --input "$work/image.tar"
 }
 
