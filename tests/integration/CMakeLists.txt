@@ -31,6 +31,7 @@ herdc_test(integration/ansible_judgement SET extended COMMAND Python3::Interpret
            ${CMAKE_CURRENT_SOURCE_DIR}/ansible_judgement.py)
 herdc_integration_test(audit SET integration SMOKE)
 herdc_integration_test(boot SET integration TIMEOUT 1800)
+herdc_integration_test(build_cache SET integration)
 herdc_integration_test(checkout SET integration)
 herdc_integration_test(compose SET integration TIMEOUT 2400)
 herdc_integration_test(contexts SET integration)
