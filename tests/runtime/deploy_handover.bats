@@ -101,7 +101,7 @@ END
 check_lost_targets() { # ROUTES NEXT_ROUTES LOSERS
   write_file "$WORK/map" "# route ${1//; /$'\n'# route }"
   write_file "$WORK/next" "# route ${2//; /$'\n'# route }"
-  assert_equal "$(awk -f "$repository/compiler/runtime/deploy/lost_targets.awk" "$WORK"/{map,next} | sort | xargs)" \
+  assert_equal "$(awk -f "$repository/compiler/runtime/proxy/lost_targets.awk" "$WORK"/{map,next} | sort | xargs)" \
     "${3-}"
 }
 

@@ -110,7 +110,7 @@ END
 check_down_server() { # SETTINGS CONFIGURATION FAILED_CHECK
   start_proxy "$1"
   write_file "$CONFIG" 'backend web' "  $2"
-  run_bash deploy/outcomes 'start_reports; check_routes lb'
+  run_bash proxy/outcomes 'start_reports; check_routes lb'
   assert_equal "$(cut -d '"' -f 12,16 --output-delimiter=' ' <<<"$stdout")" "$3"
 }
 
@@ -130,7 +130,7 @@ check_hostile_proxy() { # PREPARATION TEXT
   rm -rf "$STATE/data/lb/drained"
   start_proxy
   eval "$1"
-  run_bash deploy/outcomes 'start_reports; check_routes lb'
+  run_bash proxy/outcomes 'start_reports; check_routes lb'
   assert_report_has check lb '"name":"route","failed":true'
   assert_output "$2"
   refute_output private
@@ -146,7 +146,7 @@ check_hostile_proxy() { # PREPARATION TEXT
     set_haproxy state=deaf                               | its runtime API does not respond
 END
   mkdir "$STATE/data/lb/drained"
-  run_bash deploy/maintenance 'write_excluded_hosts lb ops2'
+  run_bash proxy/maintenance 'write_excluded_hosts lb ops2'
   assert_file "$STATE/data/lb/drained" ops2
 }
 
@@ -234,7 +234,7 @@ END
   start_proxy
   deploy drain '' lb/web/ops1
   [[ -e $DRAINED.lease ]] || fail "the drain has no lease"
-  run_bash 'common/project deploy/drain_lease' 'set_project shop shop::ID; locate_drain_files; start_drain_lease 1'
+  run_bash 'common/project proxy/drain_lease' 'set_project shop shop::ID; locate_drain_files; start_drain_lease 1'
   assert_status 0
   for _ in {1..300}; do
     [[ -e $DRAINED.lease ]] || break

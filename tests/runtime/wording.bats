@@ -51,14 +51,14 @@ END
 
 @test "routes and servers have the names of the source" {
   each_row check_output <<'END'
-    deploy/haproxy_api | describe_route lb/_/ops1                | route * of proxy lb
-    deploy/haproxy_api | describe_route lb/path:_:media          | route */media of proxy lb
-    deploy/haproxy_api | describe_route lb/path:_.a.b:x_y:_::7ez | route *.a.b/x_y/~z of proxy lb
-    deploy/haproxy_api | describe_route lb/port:5432             | route :5432 of proxy lb
-    deploy/haproxy_api | describe_server lb/_/web-2.http:ops2    | web-2 on ops2
-    deploy/haproxy_api | set_host ops1; describe_server lb/_/local | ops1
+    proxy/haproxy_api | describe_route lb/_/ops1                | route * of proxy lb
+    proxy/haproxy_api | describe_route lb/path:_:media          | route */media of proxy lb
+    proxy/haproxy_api | describe_route lb/path:_.a.b:x_y:_::7ez | route *.a.b/x_y/~z of proxy lb
+    proxy/haproxy_api | describe_route lb/port:5432             | route :5432 of proxy lb
+    proxy/haproxy_api | describe_server lb/_/web-2.http:ops2    | web-2 on ops2
+    proxy/haproxy_api | set_host ops1; describe_server lb/_/local | ops1
 END
-  check_output deploy/proxy 'name_pending_routes lb <<<"no new server has passed the health check of _/a., _; stop"' \
+  check_output proxy/health 'name_pending_routes lb <<<"no new server has passed the health check of _/a., _; stop"' \
     'no new server has passed the health check of route * of proxy lb'
   refute_in_runtime 'route \$\{?(server|backend)|\$\{server##\*/\} [a-z]'
 }

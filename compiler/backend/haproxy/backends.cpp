@@ -166,7 +166,7 @@ void add_timeouts(Lines& lines, model::RouteTimeoutsView timeouts) {
         std::pair{"tunnel", timeouts.tunnel()}}) {
     if (time) lines.add(fmt::format("  timeout {} {}", name, config_time(*time)), time.span());
   }
-  // HAProxy has no such setting. runtime/deploy/routes.sh reads this line.
+  // HAProxy has no such setting. runtime/proxy/routes.sh reads this line.
   if (const auto drain = timeouts.drain()) {
     lines.add(fmt::format("  # drain-seconds {}", (drain->milliseconds + 999) / 1000), drain.span());
   }

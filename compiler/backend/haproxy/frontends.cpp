@@ -68,7 +68,7 @@ void add_limit_rules(Lines& lines, const Proxy& proxy) {
             proxy.memory_spans);
 }
 
-/// Adds the rule that refuses the requests which a deployment holds; see runtime/deploy/moving_routes.sh.
+/// Adds the rule that refuses the requests which a deployment holds; see runtime/proxy/moving_routes.sh.
 /// `sample` yields the value that deploy/planner/route_table.cpp writes its patterns for.
 void add_hold_rule(Lines& lines, std::string_view sample, bool is_http) {
   const auto* action = is_http ? "http-request return status 503 content-type text/plain string \"This route "

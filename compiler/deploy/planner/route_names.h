@@ -3,7 +3,7 @@
 #include <string>
 
 /// Translates HAProxy's names, which the hosts report, to those of the source.
-/// runtime/deploy/haproxy_api.sh does the same for the messages of the scripts.
+/// runtime/proxy/haproxy_api.sh does the same for the messages of the scripts.
 namespace herdc::deploy {
 
 /// Returns "route LABEL" for the result of `topology::backend_name`.

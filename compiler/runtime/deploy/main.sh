@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/flush common/messages host/adoptions
-import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
-import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
-import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/migrations deploy/revision deploy/usage deploy/verification
+import deploy/builds proxy/drain proxy/drain_files deploy/history deploy/identify deploy/lock proxy/maintenance
+import proxy/moving_routes proxy/outcomes deploy/probe proxy/health deploy/reboot deploy/reinstall deploy/releases
+import deploy/alerts host/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
+import deploy/migrations deploy/revision deploy/traffic deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -69,7 +69,7 @@ declare -gA operations=(
   ['routes']='admitted report_routes'
   ['certificates']='admitted check_certificates'
   ['hand_over']='admitted hand_over'
-  ['drain']='admitted drain_servers'
+  ['drain']='admitted drain_for_caller'
   ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
 

@@ -7,7 +7,7 @@
 import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
-import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
+import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
 import host/adoptions deploy/encryption deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8

@@ -2,7 +2,7 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
+import common/entries common/flush proxy/health deploy/releases deploy/session docker/containers docker/flush
 import docker/receive host/inventory host/moved_names host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.

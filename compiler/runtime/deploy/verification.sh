@@ -4,7 +4,7 @@
 # A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
 # service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
 import common/capture common/lists common/messages common/report common/waiting docker/containers
-import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
+import proxy/outcomes proxy/health deploy/releases proxy/routes deploy/scripts deploy/session
 
 new_failures='' # the result of has_no_new_failure
 

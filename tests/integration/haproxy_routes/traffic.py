@@ -108,10 +108,9 @@ def test_drain(proxy, _):
     tree = proxy.tree.parent
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
-    (tree.parent / "haproxy").symlink_to(tree / "haproxy")  # the next configurations, which the caller sends
 
     def call(command):
-        subprocess.run(["bash", "-euc", f"""source {tree}/runtime/import.sh; import deploy/drain; locate_drain_files
+        subprocess.run(["bash", "-euc", f"""source {tree}/runtime/import.sh; import proxy/drain; locate_drain_files
             docker() {{ echo running; }}
             docker_within() {{ shift 4; "${{@/\\/run\\/haproxy/{proxy.run}}}"; }}
             {command}"""], check=True)
@@ -127,7 +126,7 @@ def check_weighted_server(call, prefix):
     """A drained server gets no requests, even from sticky clients, and returns."""
     first = next(answer for answer in (get("a.example.com", "/x", 80) for _ in range(8)) if "127.0.4.1" in answer.body)
     cookie = {"Cookie": first.headers["Set-Cookie"].partition(";")[0]}
-    call(f"drain_servers web1,web2 {prefix}web1")
+    call(f"drain_servers /none web1,web2 {prefix}web1")
     check("127.0.4.1" not in count("a.example.com", 8, "address", path="/x", headers=cookie), "it still gets requests")
     call("recheck_servers; resume_servers 15")
     check(set(count("a.example.com", 4, "address", path="/x", headers=cookie)) == {"127.0.4.1"}, "it is not enabled")
@@ -144,7 +143,7 @@ def check_versioned_assets(call):
     check(count_missing_assets("plain.example.com", {}) > 0, "the test cannot detect a missing asset")
     jars = []
     for host in ("web1", "web2"):
-        for operations in (f"drain_servers web1,web2 drain/sticky.example.com/{host}",
+        for operations in (f"drain_servers /none web1,web2 drain/sticky.example.com/{host}",
                            "recheck_servers; resume_servers 15"):
             call(operations)
             jars += [{}, {}]  # new clients join the earlier ones
@@ -160,7 +159,7 @@ def check_long_request(call, proxy):
         client.sendall(b"GET /wait?6 HTTP/1.1\r\nHost: sticky.example.com\r\nCookie: %s\r\n\r\n"
                        % first.headers["Set-Cookie"].partition(";")[0].encode())
         edit(proxy, "inter 10s", "inter 1h")
-        call(f"[[ $(print_drain_seconds {server}) == 120 ]]; drain_servers web1,web2 {server}")
+        call(f"[[ $(print_drain_seconds {server}) == 120 ]]; drain_servers /none web1,web2 {server}")
         client.setblocking(False)
         check(client.recv(12) == b"HTTP/1.1 200", "the request has failed")  # raises if it has not finished
     call("recheck_servers; resume_servers 15; confirm_routes drain sticky.example.com plain.example.com")

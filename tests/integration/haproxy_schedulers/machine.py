@@ -151,7 +151,7 @@ def before_reload(tree):
     """Runs the check with which `herdc deploy` precedes a reload, and returns its exit status and output."""
     result = subprocess.run(["bash", "-euo", "pipefail", "-c", f"""
         source {WORK}/tree/runtime/import.sh
-        import deploy/proxy
+        import proxy/health
         docker() {{ echo running; }}
         haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{edge.run}/admin.sock <<<"$2"; }}
         require_new_servers edge {WORK}/{tree}/haproxy/edge.cfg"""], check=False, capture_output=True, text=True)

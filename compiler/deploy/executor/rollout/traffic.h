@@ -62,7 +62,7 @@ class Traffic {
 };
 
 /// Returns the `endpoints` that `host` has reported, except those that would let it send the requests of the
-/// proxies on `proxy_host` to anything but itself. Their format is described in runtime/deploy/diversion.sh.
+/// proxies on `proxy_host` to anything but itself. Their format is described in runtime/proxy/diversion.sh.
 Words own_endpoints(Words endpoints, const Deployment::Host& host, const std::string& proxy_host);
 
 }  // namespace herdc::deploy

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The time limit of a drain. A caller that is killed, as a cancelled CI job is after a few seconds, cannot enable the
 # drained servers again, so a background process on this host does.
-import common/files deploy/drain_files deploy/haproxy_api
+import common/files proxy/drain_files proxy/haproxy_api
 
 drain_mutex='' # the file descriptor of the lock
 

@@ -4,27 +4,14 @@
 #
 # /var/lib/herd/data/PROXY/held has a regular expression for each held route. The proxy reads it when it starts or
 # reloads, so a route stays held after an interruption and a reboot.
-import common/messages common/paths common/report common/waiting docker/containers host/inventory host/volume_files
-import deploy/haproxy_api deploy/releases deploy/routes
+import common/messages common/paths common/report common/waiting docker/containers host/volume_files
+import proxy/haproxy_api
 
 readonly held_list=/var/lib/haproxy/held # that file in the container, which is also HAProxy's name for the list
 readonly held_pattern='\^[[:graph:]]+'
 
 # This exceeds `timeout http-keep-alive`, after which a previous process receives no further request.
 readonly reload_seconds=30
-
-# Reports the routes of each proxy of this deployment that runs or starts at boot, even if it is no longer declared.
-report_route_tables() {
-  local id name
-  for id in "${!service_of[@]}"; do
-    name=${service_of[$id]}
-    locate_proxy_config "$name"
-    [[ ${container[$id.name]} == "$name" && -f $REPLY && -f ${REPLY%.cfg}.map ]] || continue
-    if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
-      report_route_table "$name" "$REPLY"
-    fi
-  done
-}
 
 # report_route_table PROXY CONFIG
 report_route_table() {
@@ -33,7 +20,7 @@ report_route_table() {
   mapfile -t table < <(sed -n 's/^# route //p' "${config%.cfg}.map")
   mapfile -t held < <(print_held_routes "$proxy")
   if [[ -f $next_config ]]; then
-    mapfile -t changed < <(awk "${runtime_files['deploy/changed_backends.awk']}" "$config" "$next_config")
+    mapfile -t changed < <(awk "${runtime_files['proxy/changed_backends.awk']}" "$config" "$next_config")
   fi
   report_list routes "${table[@]}"
   report_list changes "${changed[@]}"
@@ -49,7 +36,7 @@ report_route_table() {
 
 # report_changed_targets MAP NEXT_MAP: adds the services and apps that lose requests, and those that gain some.
 report_changed_targets() {
-  local program=${runtime_files['deploy/lost_targets.awk']}
+  local program=${runtime_files['proxy/lost_targets.awk']}
   local -a losers gainers
   mapfile -t losers < <(awk "$program" "$1" "$2" | sort)
   mapfile -t gainers < <(awk "$program" "$2" "$1" | sort)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checking the routes of the proxies on this host, before and after a reload.
 import common/lists common/messages common/paths common/report common/waiting
-import deploy/checks deploy/connections deploy/haproxy_api deploy/routes docker/answers docker/containers
+import proxy/checks host/connections proxy/haproxy_api proxy/routes docker/answers docker/containers
 import host/inventory host/volume_files
 
 readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
@@ -42,7 +42,7 @@ require_new_servers() {
 # print_moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each route that CONFIG moves to other servers.
 print_moved_routes() {
   local proxy=$1 config=$2
-  awk "${runtime_files['deploy/moved_routes.awk']}" <(print_server_records "$proxy") "$config" | sort
+  awk "${runtime_files['proxy/moved_routes.awk']}" <(print_server_records "$proxy") "$config" | sort
 }
 
 # hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload.
@@ -112,7 +112,7 @@ await_new_checks() {
   local proxy=$1 seconds=$2 interval
   # The results of HAProxy may predate an update or a reload, so they count only after it has checked each server again.
   locate_proxy_config "$proxy"
-  interval=$(awk "${runtime_files['deploy/check_interval.awk']}" "$REPLY")
+  interval=$(awk "${runtime_files['proxy/check_interval.awk']}" "$REPLY")
   # SECONDS may be about to advance, so one more keeps the wait from being shorter than the interval.
   wait_until "$((interval < seconds ? interval + 1 : seconds))" confirm_routes "$proxy" "${@:3}" ||
     wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
@@ -136,6 +136,6 @@ are_routes_working() {
 find_dead_routes() {
   local proxy=$1 settled=${2-}
   REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
-    awk -v settled="$settled" "${runtime_files['deploy/dead_routes.awk']}" | sort) &&
+    awk -v settled="$settled" "${runtime_files['proxy/dead_routes.awk']}" | sort) &&
     ((${#REPLY} <= max_route_list_bytes))
 }

@@ -4,7 +4,7 @@
 # A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
 # own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
 # deployment, after the service has been updated.
-import common/files common/paths deploy/drain_files
+import common/files common/paths proxy/drain_files
 
 # locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
 locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
@@ -46,7 +46,7 @@ is_route_moving() {
   IFS=/ read -r proxy backend _ <<<"$1"
   locate_proxy_config "$proxy"
   [[ -f $next_map && -f ${REPLY%.cfg}.map ]] || return 1
-  awk -v backend="$backend" "${runtime_files['deploy/moving_backend.awk']}" "${REPLY%.cfg}.map" "$next_map"
+  awk -v backend="$backend" "${runtime_files['proxy/moving_backend.awk']}" "${REPLY%.cfg}.map" "$next_map"
 }
 
 # is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.

@@ -2,7 +2,7 @@
 # The checks of the servers and the certificates of the proxies on this host. Only failures are reported, because a
 # proxy may have thousands of servers.
 import common/capture common/outcomes common/paths common/untrusted common/waiting docker/answers
-import deploy/haproxy_api deploy/proxy deploy/routes
+import proxy/haproxy_api proxy/health proxy/routes
 
 readonly max_recheck_seconds=10
 readonly max_reported_servers=100 # for each proxy, and as many routes
@@ -32,7 +32,7 @@ check_servers() {
   locate_proxy_config "$proxy"
   config=$REPLY
   [[ -s $config ]] || return 0
-  interval=$(awk "${runtime_files['deploy/check_interval.awk']}" "$config")
+  interval=$(awk "${runtime_files['proxy/check_interval.awk']}" "$config")
   if wait_until "$((interval < max_recheck_seconds ? interval + 1 : max_recheck_seconds))" \
     has_no_down_server "$proxy" "$config"; then
     return 0
@@ -47,7 +47,7 @@ check_servers() {
 has_no_down_server() {
   local proxy=$1 config=$2
   down_servers=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
-    awk "${runtime_files['deploy/down_servers.awk']}" "$config" - | sort |
+    awk "${runtime_files['proxy/down_servers.awk']}" "$config" - | sort |
     head -n "$max_reported_servers") || true
   [[ -z $down_servers ]]
 }

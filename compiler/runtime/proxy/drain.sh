@@ -4,8 +4,8 @@
 #   1. drain_servers   before the update
 #   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
 import common/files common/messages common/waiting docker/containers
-import deploy/checks deploy/diversion deploy/drain_files deploy/drain_lease deploy/haproxy_api deploy/proxy
-import deploy/routes deploy/session
+import proxy/checks proxy/diversion proxy/drain_files proxy/drain_lease proxy/haproxy_api proxy/health
+import proxy/routes
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
 readonly stop_seconds=60          # what the lease allows for an update, besides the wait for its health
@@ -14,12 +14,13 @@ busy_servers=() # those whose requests in progress drain_servers waits for
 
 # --- Before the update ---
 
-# drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
-# in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
-# PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
+# drain_servers DIRECTORY [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits
+# for those in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while
+# one of the PEERS, a comma-separated list of hosts, is not. DIRECTORY may hold the next configurations and maps.
 # Without end_draining, the servers return after SECONDS and `stop_seconds`.
 drain_servers() {
-  local seconds=60 peers entry proxy server
+  local directory=$1 seconds=60 peers entry proxy server
+  shift
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
     shift
@@ -32,10 +33,10 @@ drain_servers() {
   install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
-    if [[ -f $work/haproxy/$proxy.cfg ]]; then
-      cp -- "$work/haproxy/$proxy.cfg" "$next_routes/"
+    if [[ -f $directory/$proxy.cfg ]]; then
+      cp -- "$directory/$proxy.cfg" "$next_routes/"
     fi
-    if ! is_route_moving "${entry%%=*}" "$work/haproxy/$proxy.map"; then
+    if ! is_route_moving "${entry%%=*}" "$directory/$proxy.map"; then
       drain_server "$seconds" "$peers" "$entry"
     fi
   done

@@ -3,20 +3,9 @@
 #
 # A drained host has a marker file. Each proxy has a list of the drained hosts, /var/lib/herd/data/PROXY/drained, which
 # it also applies when it starts or reloads, and which keepalived reads.
-import common/lists common/messages common/paths common/project common/report common/this_host
-import common/waiting docker/answers docker/containers host/ownership host/records host/volume_files
-import deploy/drain deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
-
-# mark_host drained|temporary|serving: `temporary` drains a host that is expected back, as for a reboot.
-mark_host() {
-  if [[ $1 == serving ]]; then
-    rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
-  elif [[ $1 == drained ]]; then
-    claim && write_record "$deployment/drained"
-  elif [[ ! -e $drained_marker ]]; then
-    claim && write_record "$deployment/drained" temporary
-  fi
-}
+import common/lists common/messages common/paths common/report common/this_host
+import common/waiting docker/answers docker/containers host/volume_files
+import proxy/drain proxy/drain_files proxy/haproxy_api proxy/health proxy/routes
 
 # exclude_hosts SECONDS PROXY VIRTUAL_ADDRESS HOST...: makes the HOSTs the drained ones of a proxy. The others return
 # once they pass its health checks. VIRTUAL_ADDRESS may be empty.
@@ -66,7 +55,7 @@ write_excluded_hosts() {
 print_drainable_servers() {
   local proxy=$1
   locate_proxy_config "$proxy"
-  awk -v proxy="$proxy" "${runtime_files['deploy/drainable_servers.awk']}" "$REPLY"
+  awk -v proxy="$proxy" "${runtime_files['proxy/drainable_servers.awk']}" "$REPLY"
 }
 
 # --- The virtual IP address ---

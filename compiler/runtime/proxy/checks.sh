@@ -4,13 +4,13 @@
 #
 # A CHECK is the line "NAME ADDRESS:PORT", which only opens a connection, or
 # "NAME ADDRESS:PORT SCHEME PATH HOST_HEADER STATUSES". SCHEME is http, https or h2c.
-import deploy/haproxy_api deploy/routes docker/answers
+import proxy/haproxy_api proxy/routes docker/answers
 
 # passes_checks PROXY CHECK...: tests whether all of the checks succeed.
 passes_checks() {
   local proxy=$1 script answer check statuses index=0
   local -a codes
-  script=${runtime_files['deploy/send_checks.sh']}
+  script=${runtime_files['proxy/send_checks.sh']}
   answer=$(printf '%s\n' "${@:2}" | container_lines 20 '[0-9]{3}' exec --interactive "$proxy" /bin/sh -c "$script") ||
     return 1
   mapfile -t codes <<<"$answer"
@@ -36,7 +36,7 @@ is_expected_status() {
 # passes_route_check PROXY ROUTE ADDRESS:PORT: sends the check of a route that the proxy may not have loaded yet.
 passes_route_check() {
   local proxy=$1 route=$2 target=$3 scheme=http request
-  request=$(awk "${runtime_files['deploy/http_check.awk']}" <<<"$route")
+  request=$(awk "${runtime_files['proxy/http_check.awk']}" <<<"$route")
   if [[ $route == *' check-ssl'* ]]; then
     scheme=https
   elif [[ $route == *' check-proto h2'* ]]; then
@@ -53,7 +53,7 @@ print_checks() {
   local proxy=$1 state=$2 backend=${3-}
   locate_proxy_config "$proxy"
   print_server_records "$proxy" "$backend" |
-    awk -v state="$state" "${runtime_files['deploy/server_checks.awk']}" "$REPLY" -
+    awk -v state="$state" "${runtime_files['proxy/server_checks.awk']}" "$REPLY" -
 }
 
 # confirm_server SERVER: marks a server that is down as up if it passes its check. Fails otherwise.

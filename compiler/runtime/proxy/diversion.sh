@@ -4,7 +4,7 @@
 #
 # ENDPOINTS lists where the surge container has each port of the service, as KIND:PORT=ADDRESS:PORT with commas between
 # them. KIND is `host` for a published port, and `local` for a port of the container. See service/surge.sh.
-import common/messages common/waiting deploy/checks deploy/drain_files deploy/haproxy_api deploy/routes
+import common/messages common/waiting proxy/checks proxy/drain_files proxy/haproxy_api proxy/routes
 
 # divert_to_surge SECONDS SERVER ENDPOINTS: adds the temporary server, once the surge container passes the check of the
 # next route. Does nothing if that container lacks the route's ports.

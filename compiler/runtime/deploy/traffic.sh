@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# The operations about proxies and drained hosts that need the caller's files or the releases. proxy/ has the others.
+import common/project deploy/releases deploy/session docker/containers host/inventory host/ownership host/records
+import proxy/drain proxy/moving_routes proxy/routes
+
+# drain_for_caller ARG...: runs drain_servers with the next routes that the caller has sent.
+drain_for_caller() { drain_servers "$work/haproxy" "$@"; }
+
+# Reports the routes of each proxy of this deployment that runs or starts at boot, even if it is no longer declared.
+report_route_tables() {
+  local id name
+  for id in "${!service_of[@]}"; do
+    name=${service_of[$id]}
+    locate_proxy_config "$name"
+    [[ ${container[$id.name]} == "$name" && -f $REPLY && -f ${REPLY%.cfg}.map ]] || continue
+    if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
+      report_route_table "$name" "$REPLY"
+    fi
+  done
+}
+
+# mark_host drained|temporary|serving: `temporary` drains a host that is expected back, as for a reboot.
+mark_host() {
+  if [[ $1 == serving ]]; then
+    rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
+  elif [[ $1 == drained ]]; then
+    claim && write_record "$deployment/drained"
+  elif [[ ! -e $drained_marker ]]; then
+    claim && write_record "$deployment/drained" temporary
+  fi
+}
