@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "compiler/backend/api/route_table_file.h"
 #include "compiler/diff/explainer.h"
 #include "compiler/diff/groups.h"
 #include "compiler/diff/property_pairs.h"
@@ -206,6 +207,16 @@ class ResourceDiff {
     for (const auto& [old, now] : pair_properties(before_->properties, after_->properties)) {
       compare(old.get(), now.get());
     }
+    omit_route_table();
+  }
+
+  /// Omits the changes of a proxy's route table if they repeat those of its other files.
+  void omit_route_table() {
+    const auto is_of_proxy = [](const Change& change) { return change.name.starts_with("haproxy/"); };
+    if (std::ranges::count_if(planned_.changes, is_of_proxy) < 2) return;
+    std::erase_if(planned_.changes, [&](const Change& change) {
+      return is_of_proxy(change) && change.name.ends_with(backend::route_table_extension);
+    });
   }
 
   void compare(const Property* before, const Property* after) {

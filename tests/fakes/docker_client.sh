@@ -441,6 +441,7 @@ inspect_container() {
   find_container "$1" || return
   case ${flag[--format]-} in
     'id {{.ID}}'*) ;;
+    *Status*Pid*) echo "${db[$id.state]} ${db[$id.pid]:-0} $id" && return ;;
     *Health*Log*) echo "${db[$id.health_log]-}" && return ;;
     *Destination*) echo "${db[$id.targets]-}" && return ;;
     '') echo "[{\"Id\":\"$id\",\"Config\":{},\"HostConfig\":{},\"NetworkSettings\":{}}]" && return ;;

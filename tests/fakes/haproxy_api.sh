@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # A fake of the proxy `lb` and its runtime API, for the unit tests of the runtime. It intercepts the calls of `docker`
-# that concern this container. Source: HAProxy's management guide, sections 9.1 and 9.3.
+# that concern this container, and replaces ask_proxy.pl and send_checks.pl, which proxy_clients.bats tests. Source:
+# HAProxy's management guide, sections 9.1 and 9.3.
 #
 # $FAKE/haproxy has assignments to the array `ha`, in which SERVER is BACKEND/NAME:
 #
@@ -14,6 +15,8 @@
 #   SERVER.address    ADDRESS:PORT
 #   SERVER.old_busy   the same as `busy`, for the worker from before a reload
 #   workers           their IDs, the newest first (default: 8)
+#   held              the patterns of the held routes; it adds none if `rejects_patterns` is set to the empty string
+#   response          the status with which a server answers an HTTP check (default: it does not answer)
 #   exec.PROGRAM      "STATUS OUTPUT" of PROGRAM in the container
 # shellcheck disable=SC2154 # the file declares the elements
 
@@ -28,12 +31,48 @@ docker() {
   log_call docker "$@"
 
   case ${ha[state]}:$* in
-    *:container*) echo "${ha[state]/deaf/running}" ;;
-    running:*.sock) ha_serve ;;
-    running:*'--interactive lb /bin/sh -c '*) ha_run_script "${*: -1}" ;;
+    *:container*) echo "${ha[state]/deaf/running} 77 lb-id" ;;
     running:*) ha_run_program "${3##*/}" ;;
     *) return 1 ;;
   esac
+}
+
+# perl -e PROGRAM -- ROOT SOCKET SECONDS MAX_BYTES PATTERN COMMAND...
+perl() {
+  if [[ $2 != '# ask_proxy.pl '* ]]; then
+    command perl "$@"
+    return
+  fi
+  local -A ha=()
+  # shellcheck source=/dev/null
+  source "$FAKE/haproxy"
+  log_call ask_proxy "$5"
+  [[ ${ha[state]} == running && $4 == "$HERD_ROOT/proc/77/root" ]] || return 1
+
+  local ha_line ha_commands
+  printf -v ha_commands '%s;' "${@:9}"
+  while IFS= read -r ha_line; do
+    if [[ $ha_line =~ ^($8)$ ]]; then
+      echo "$ha_line"
+    fi
+  done <<<"$(ha_serve <<<"$ha_commands")"
+}
+
+# nsenter --net=PATH perl -e PROGRAM -- CHECK...
+nsenter() {
+  local ha_check
+  local -A ha=()
+  # shellcheck source=/dev/null
+  source "$FAKE/haproxy"
+  log_call send_checks "${@:6}"
+  [[ $1 == "--net=$HERD_ROOT/proc/77/ns/net" ]] || return 1
+  for ha_check in "${@:6}"; do
+    if [[ $ha_check != *' '* ]]; then
+      echo 200
+    else
+      echo "${ha[response]-000}"
+    fi
+  done
 }
 
 # ha_run_program PROGRAM
@@ -44,14 +83,6 @@ ha_run_program() {
   fi
   return "${ha_result%% *}"
 }
-
-# ha_run_script TEXT: the calls of its programs are logged as `proxy PROGRAM ARG...`.
-# shellcheck disable=SC2317,SC2329 # the script calls the functions
-ha_run_script() (
-  curl() { log_call proxy curl "$@" && ha_run_program curl; }
-  socat() { log_call proxy socat "$@" && ha_run_program socat; }
-  eval "$1"
-)
 
 # Responds to the commands on the standard input.
 ha_serve() {
@@ -85,6 +116,9 @@ ha_respond() {
     'set server '*' addr '*) ha_put "$ha_server.address" "${ha_words[4]}:${ha_words[6]}" ;;
     'add server '*) ha_put servers "${ha[servers]} $ha_server" && ha_put "$ha_server.admin" maint ;;
     'del server '*) ha_put servers "${ha[servers]/ $ha_server/}" ;;
+    'add acl '*) ha_put held "${ha[held]-}${ha[rejects_patterns]- ${ha_words[3]}}" ;;
+    'clear acl '*) ha_put held '' ;;
+    'show acl '*) tr ' ' '\n' <<<"${ha[held]-}" | sed -n 's/^./0x1 &/p' ;;
     'enable health '* | 'disable health '*) ;;
     *) echo "the fake HAProxy does not support: $1" >>"$FAKE/unsupported" ;;
   esac

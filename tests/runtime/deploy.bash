@@ -8,6 +8,8 @@ STATE=$HERD_ROOT/var/lib/herd
 OWNER=$STATE/owners/shop
 RELEASES=$STATE/releases/shop
 LOCK=$HERD_ROOT/run/herd/shop.deployment
+TABLE=$STATE/config/lb/lb.routes # the route table of the proxy `lb`
+COMPILED_TABLE=$repository/tests/golden/haproxy/route-table/expected/shop/haproxy/lb.routes
 
 # A host that belongs to `shop`, whose lock the caller holds.
 new_locked_host() {
@@ -50,6 +52,28 @@ assert_link() { [[ -L $1 && $1 -ef $2 ]] || fail "expected $1 to link to $2"; }
 use_fake_haproxy() {
   echo "source ${repository@Q}/tests/fakes/haproxy_api.sh" >>"$FAKE/stubs"
   echo 'ha[state]=running' >"$FAKE/haproxy"
+  write_file "$HERD_ROOT/proc/77/cgroup" 0::/docker/lb-id
+}
+
+# write_table FILE ROUTE[=NAME]...: writes a route table with the rows that herdc has compiled for some routes of
+# tests/golden/haproxy/route-table. ROUTE is a label without `.test`, and NAME replaces it; the default is `web`.
+write_table() {
+  local file=$1 entry route name row
+  local -a rows=()
+  for entry in "${@:2}"; do
+    route=${entry%=*}.test
+    name=web
+    if [[ $entry == *=* ]]; then
+      name=${entry#*=}
+    fi
+    while read -r row; do
+      if [[ $row =~ ^[a-z]+\ "$route"[\ /] ]]; then
+        rows+=("${row//"$route"/$name}")
+      fi
+    done <"$COMPILED_TABLE"
+  done
+  ((${#rows[@]} > 0)) || fail "no such route: ${*:2}"
+  write_file "$file" "${rows[@]}"
 }
 
 # set_haproxy KEY=VALUE...: changes the state of the fake.

@@ -83,12 +83,10 @@ END
 }
 
 @test "a proxy reports its routes, the backends that change, and what it holds" {
-  write_file "$STATE/config/lb/lb.map" 'a.test a' '# route a.test a web' '# route :81 port:81'
-  write_file "$STATE/config/lb/lb.cfg" 'backend a' '  server ops1 10.0.0.1:80' 'backend b' '  server ops1 10.0.0.1:80'
-  write_file "$GENERATED/haproxy/lb.cfg" 'backend a' '  balance uri' '  server ops1 10.0.0.1:80' \
-    'backend b' '  server ops1 10.0.0.1:81'
+  write_table "$TABLE" connection=a shared=b literal=c plain=d
+  write_table "$GENERATED/haproxy/lb.routes" sticky=a shared=b literal=c next-port=d
   write_file "$STATE/data/lb/held" '^:81$' 'not a pattern'
-  local members='"routes":["a.test a web",":81 port:81"],"changes":["b"],"held":["^:81$"]'
+  local members='"routes":["a a web","b b web wiki","c c","d d web"],"changes":["d"],"held":["^:81$"]'
   stub sleep 'SECONDS=$((SECONDS + 60))'
   deploy probe '' '' R
   assert_report_has route_table lb "$members,\"needs_planner\":"
@@ -99,10 +97,8 @@ END
 }
 
 check_lost_targets() { # ROUTES NEXT_ROUTES LOSERS
-  write_file "$WORK/map" "# route ${1//; /$'\n'# route }"
-  write_file "$WORK/next" "# route ${2//; /$'\n'# route }"
-  assert_equal "$(awk -f "$repository/compiler/runtime/proxy/lost_targets.awk" "$WORK"/{map,next} | sort | xargs)" \
-    "${3-}"
+  write_file "$WORK/routes" "before ${1//; /$'\n'before }" "after ${2//; /$'\n'after }"
+  assert_equal "$(awk -f "$repository/compiler/runtime/proxy/lost_targets.awk" "$WORK/routes" | sort | xargs)" "${3-}"
 }
 
 @test "the targets that lose requests" {
@@ -118,9 +114,8 @@ check_lost_targets() { # ROUTES NEXT_ROUTES LOSERS
     * a web                   | * a web; :81 b wiki                |
     :81 a web; * b web        | * b web                            | web
 END
-  write_file "$STATE/config/lb/lb.cfg" ''
-  write_file "$STATE/config/lb/lb.map" '# route a.test a web'
-  write_file "$GENERATED/haproxy/lb.map" '# route a.test a wiki'
+  write_table "$TABLE" plain
+  write_table "$GENERATED/haproxy/lb.routes" wiki
   deploy probe '' '' R
   assert_report_has route_table lb '"losers":["web"],"gainers":["wiki"]'
 }
@@ -137,7 +132,14 @@ END
 }
 
 @test "a pattern that the running proxy rejects is not stored" {
-  stub docker '[[ $1 != container ]] || echo running' # its API lists no pattern
+  use_fake_haproxy
+  deploy hold lb '^a$' '^b[.]c$'
+  assert_status 0
+  deploy end_holds lb
+  assert_status 0
+  rm "$STATE/data/lb/held"
+
+  set_haproxy rejects_patterns=
   deploy hold lb '^a$'
   assert_status 1
   assert_output 'cannot hold'

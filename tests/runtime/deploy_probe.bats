@@ -129,7 +129,7 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   docker run --detach --name=mesos-1 app:1
   docker create --name=stopped app:1
   mkdir "$GENERATED/haproxy"
-  touch "$GENERATED"/haproxy/{lb.cfg,lb.settings,stopped.cfg}
+  touch "$GENERATED"/haproxy/{lb.routes,lb.settings,stopped.routes}
   use_fake_haproxy
   set_haproxy servers=web/ops1 web/ops1.health=DOWN
 
@@ -140,7 +140,7 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   assert_report routes lb '"notes":["web"]'
   refute_output mesos-1
   refute_output stopped
-  assert_call_count 'docker container inspect *' 1
+  assert_call_count 'docker container inspect *' 2 # the second one is for lb, which has no record here
 
   docker fake info DockerRootDir /docker
   docker update --memory=256m --memory-swap=256m --cpus=0.5 web

@@ -4,20 +4,13 @@
 load harness
 load deploy
 
-CONFIG=$STATE/config/lb/lb.cfg
+NEXT_TABLE=$WORK/haproxy/lb.routes
 DRAINED=$HERD_ROOT/run/herd/shop.drained
 
 setup() {
   new_locked_host
   mkdir -p "$STATE/data/lb"
-  write_config "$CONFIG" 80
-}
-
-# write_config FILE PORT [LINE]: the backend `web`, with an HTTP check and the servers ops1 and ops2.
-write_config() {
-  write_file "$1" 'backend web' "  ${3-}" '  option httpchk' \
-    "  http-check send meth GET uri '/up' ver HTTP/1.1 hdr Host shop.test" '  http-check expect status 200-299,404' \
-    "  server ops1 10.0.0.1:$2 check inter 4s weight 5" "  server ops2 10.0.0.2:$2 check"
+  write_table "$TABLE" plain
 }
 
 # start_proxy [SETTINGS]: resets the fake and the time. SETTINGS is Bash text with the arguments of set_haproxy.
@@ -58,9 +51,13 @@ assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00";
   write_file "$STATE/data/lb/drained" ops3 '"forged"'
   start_proxy
   use_long_pauses
-  write_config "$CONFIG" 80 'default-server inter 3m'
+  write_table "$TABLE" raw-timing
   deploy routes lb 900 web # the direct check fails, so this waits for the longest interval between checks
   assert_report routes lb '"drained":["ops3"]'
+  assert_waited 200
+  write_table "$TABLE" slow
+  start_proxy
+  deploy routes lb 900 web
   assert_waited 200
   start_proxy "web/ops1.health=DOWN 'web/ops2.check=* L7OK'" # this result is from before the reload
   deploy routes lb 60 web
@@ -71,13 +68,15 @@ assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00";
   assert_equal "$status$stdout" 0
 }
 
-# assert_execs COUNT: of the last run.
-assert_execs() { assert_equal "$(calls 'docker exec *' | wc -l)" "$1"; }
+# assert_requests COUNT: the last run has started that many clients of the proxy, and has asked Docker only once.
+assert_requests() {
+  assert_equal "$(calls 'ask_proxy *' | wc -l)" "$1"
+  assert_equal "$(calls 'docker *' | cut -d ' ' -f 1-3)" 'docker container inspect'
+}
 
-check_confirmation() { # LINE SETTINGS SECONDS
-  write_config "$CONFIG" 80 "$1"
-  echo '  default-server inter 1m' >>"$CONFIG"
-  start_proxy "'exec.curl=0 204' $2"
+check_confirmation() { # ROUTE SETTINGS SECONDS
+  write_table "$TABLE" "$1"
+  start_proxy "response=200 $2"
   deploy routes lb 60 web
   assert_waited "$3"
 }
@@ -85,45 +84,52 @@ check_confirmation() { # LINE SETTINGS SECONDS
 @test "routes are checked at once, unless only HAProxy can send their checks" {
   use_long_pauses
   each_row check_confirmation <<'END'
-    balance source                         |                                           | 0
-    default-server inter 1s fall 3 rise 1  |                                           | 0
-    default-server rise 2                  |                                           | 100
-    default-server send-proxy              |                                           | 100
-    server ops3 10.0.0.3:80 check ssl      |                                           | 100
-    http-check expect string elected_time  |                                           | 100
-    option tcp-check                       |                                           | 100
-                                           | 'exec.curl=0 500'                         | 100
-                                           | 'exec.curl=28 200'                        | 100
-                                           | 'exec.curl=0 200\n200'                    | 100
-                                           | servers=web/ops1 'web/ops1.address=-K:80' | 100
+    plain        | response=404                              | 0
+    raw-shutdown |                                           | 0
+    raw-timing   |                                           | 0
+    raw-cookie   |                                           | 0
+    rise         |                                           | 100
+    tls          |                                           | 100
+    http2        |                                           | 100
+    spaced-host  |                                           | 100
+    raw-rise     |                                           | 100
+    raw-option   |                                           | 100
+    raw-server   |                                           | 100
+    raw-expect   |                                           | 100
+    plain        | response=500                              | 100
+    plain        | servers=web/ops1 'web/ops1.address=-K:80' | 100
 END
 
-  printf '%s\n' 'backend db' '  server ops1 10.0.0.1:5432 check' >>"$CONFIG"
-  start_proxy "'exec.curl=0 200' 'servers=web/ops1 web/ops2 db/ops1' web/ops1.admin=maint web/ops2.address=10.0.0.2:80"
+  write_table "$TABLE" plain connection=db
+  start_proxy "response=200 'servers=web/ops1 web/ops2 db/ops1' web/ops1.admin=maint web/ops2.address=10.0.0.2:80"
   deploy routes lb 60 web db
-  assert_called 'proxy curl * Host: shop.test http://10.0.0.2:80/up'
-  assert_called 'proxy socat *'
-  assert_execs 3
+  assert_equal "$(calls 'send_checks *')" 'send_checks 10.0.0.2:80 /up web 200-299,404 10.0.0.1:80'
+  assert_requests 2
   refute_called 'sleep *'
 }
 
-check_down_server() { # SETTINGS CONFIGURATION FAILED_CHECK
+check_down_server() { # SETTINGS ROUTE FAILED_CHECK
   start_proxy "$1"
-  write_file "$CONFIG" 'backend web' "  $2"
+  write_table "$TABLE" "$2"
   run_bash proxy/outcomes 'start_reports; check_routes lb'
   assert_equal "$(cut -d '"' -f 12,16 --output-delimiter=' ' <<<"$stdout")" "$3"
 }
 
 @test "a server that is down fails a check, unless that is by design" {
+  use_long_pauses
   each_row check_down_server <<'END'
-    web/ops2.health=UP                        |                                                 |
-    web/ops2.health=DOWN                      |                                                 | server web/ops2
-    web/ops1.health=DOWN web/ops2.health=DOWN |                                                 | route web
-    web/ops2.health=DOWN web/ops2.check=L7OK  |                                                 |
-    web/ops2.health=DOWN web/ops2.admin=maint |                                                 |
-    web/ops2.health=DOWN                      | default-server on-marked-down shutdown-sessions |
-    web/ops2.health=DOWN                      | http-check expect string elected_time           |
+    web/ops2.health=UP                        | plain        |
+    web/ops2.health=DOWN                      | plain        | server web/ops2
+    web/ops1.health=DOWN web/ops2.health=DOWN | plain        | route web
+    web/ops2.health=DOWN web/ops2.check=L7OK  | plain        |
+    web/ops2.health=DOWN web/ops2.admin=maint | plain        |
+    web/ops2.health=DOWN                      | leader       |
+    web/ops2.health=DOWN                      | raw-shutdown | server web/ops2
+    web/ops2.health=DOWN                      | raw-expect   | server web/ops2
 END
+  stub sleep 'SECONDS=$((SECONDS + 100)); echo "ha[state]=deaf" >>"$FAKE/haproxy"'
+  run_bash proxy/outcomes 'start_reports; check_routes lb' # the last row has left its proxy and its table
+  assert_output 'its runtime API does not respond'
 }
 
 check_hostile_proxy() { # PREPARATION TEXT
@@ -150,9 +156,9 @@ END
   assert_file "$STATE/data/lb/drained" ops2
 }
 
-check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
-  start_proxy 'web/ops2.health=DOWN web/ops2.address=10.0.0.2:80'
-  write_file "$RELEASES/R/haproxy/lb.cfg" 'backend web' "  $1"
+check_reload() { # NEXT_ROUTE ACCEPTS OPTION STATUS [SETTINGS]
+  start_proxy "web/ops2.health=DOWN web/ops2.address=10.0.0.2:80 ${5-}"
+  write_table "$RELEASES/R/haproxy/lb.routes" "$1"
   stub xargs "[[ $2 == yes ]] && echo accepted"
   deploy update R lb "$3"
   assert_status "$4"
@@ -167,13 +173,15 @@ check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
   write_file "$RELEASES/R/core/lb.sh" 'log_call reloaded'
   mkdir "$RELEASES/services"
   each_row check_reload <<'END'
-    server ops1 10.0.0.1:80 check          | no  | --wait=1 | 0
-    server ops1 10.0.0.1:81 check          | no  | --wait=1 | 3
-    server ops2 10.0.0.2:80 check          | no  | --wait=1 | 3
-    server ops1 10.0.0.1:81 check          | yes | --wait=1 | 0
-    server ops1 10.0.0.1:81 check          | no  | --skip-route-check=lb | 0
-    server ops1 10.0.0.1:81 check          | no  | --skip-gate=lb | 3
-    server local web:81 check              | no  | --wait=1 | 0
+    plain      | no  | --wait=1              | 0
+    next-port  | no  | --wait=1              | 3
+    plain      | no  | --wait=1              | 3 | web/ops1.address=10.0.0.7:80
+    raw-server | no  | --wait=1              | 3 | servers=web/ops3 web/ops3.address=10.0.0.3:80
+    next-port  | no  | --wait=1              | 0 | web/ops1.health=DOWN
+    next-port  | yes | --wait=1              | 0
+    next-port  | no  | --skip-route-check=lb | 0
+    next-port  | no  | --skip-gate=lb        | 3
+    private    | no  | --wait=1              | 0
 END
 }
 
@@ -225,9 +233,11 @@ END
   check_drain 'web/ops1.busy=99 web/ops1.health=DOWN' 0 'web/ops1 state drain'
   refute_called 'sleep *' # its requests only hang
   : >"$FAKE/stubs"
-  write_config "$CONFIG" 80 'cookie server insert'
+  write_table "$TABLE" sticky
   check_drain web/ops1.busy=2 0 'web/ops1 state maint'
   assert_waited 2
+  write_table "$TABLE" raw-cookie
+  check_drain '' 0 'web/ops1 state maint'
 }
 
 @test "a drained server returns by itself if the caller does not" {
@@ -251,8 +261,8 @@ END
 
 check_drain_time() { # PRESENT NEXT SETTINGS SECONDS
   rm -rf "$DRAINED"*
-  write_config "$CONFIG" 80 "${1:+# drain-seconds $1}"
-  write_config "$WORK/haproxy/lb.cfg" 80 "${2:+# drain-seconds $2}"
+  write_table "$TABLE" "${1:-connection}"
+  write_table "$NEXT_TABLE" "${2:-connection}"
   start_proxy "$3"
   deploy drain '' lb/web/ops1
   assert_status 0
@@ -262,12 +272,12 @@ check_drain_time() { # PRESENT NEXT SETTINGS SECONDS
 @test "a request may take as long as its route allows, also one from before a reload" {
   use_long_pauses
   each_row check_drain_time <<'END'
-        |     | web/ops1.busy=200                   | 100
-    600 |     | web/ops1.busy=200                   | 200
-        | 600 | web/ops1.busy=200                   | 200
-    600 |     | 'workers=9 8' web/ops1.old_busy=200 | 200
-        |     | servers=web/ops1 web/ops1.busy=200  | 0
-    600 |     | servers=web/ops1 web/ops1.busy=200  | 200
+          |       | web/ops1.busy=200                   | 100
+    drain |       | web/ops1.busy=200                   | 200
+          | drain | web/ops1.busy=200                   | 200
+    drain |       | 'workers=9 8' web/ops1.old_busy=200 | 200
+          |       | servers=web/ops1 web/ops1.busy=200  | 0
+    drain |       | servers=web/ops1 web/ops1.busy=200  | 200
 END
 }
 
@@ -304,13 +314,13 @@ END
 }
 
 @test "a server returns as soon as it passes its check" {
-  start_proxy "'exec.curl=0 200'"
+  start_proxy "response=200"
   deploy drain ops2 lb/web/ops1
-  assert_execs 4
+  assert_requests 4
   save_host drained
   deploy resume 60 updated
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
-  assert_execs 5
+  assert_requests 4
   refute_called 'sleep *'
 
   restore_host drained
@@ -320,50 +330,62 @@ END
   assert_waited 1
 }
 
-@test "the next check of a route with HTTP/2 uses that protocol" {
-  write_config "$WORK/haproxy/lb.cfg" 81
-  sed -i 's/ check inter/ check proto h2 check-proto h2 inter/' "$WORK/haproxy/lb.cfg"
-  start_proxy "'exec.curl=0 200'"
-  deploy drain ops2 lb/web/ops1
+check_next_route() { # ROUTE SETTINGS STATUS CALL
+  write_table "$NEXT_TABLE" "$1"
+  start_proxy "$2"
+  deploy drain '' lb/web/ops1
   deploy resume 0
-  assert_called 'proxy curl * --http2-prior-knowledge http://10.0.0.1:81/up'
+  assert_status "$3"
+  assert_called "$4"
+  refute_file "$FAKE/ran"
+}
+
+@test "the next check of a route uses its port and its protocol" {
+  each_row check_next_route <<'END'
+    check-port | response=200                            | 0 | send_checks 10.0.0.1:81 /up web 200
+    connection |                                         | 0 | send_checks 10.0.0.1:80
+    tls        | 'exec.curl=0 200'                       | 0 | docker exec lb curl * https://10.0.0.1:80/up
+    http2      | 'exec.curl=0 200'                       | 0 | * --http2-prior-knowledge http://10.0.0.1:82/up
+    http2      | 'exec.curl=28 200'                      | 1 | docker exec lb curl *
+    http2      | 'exec.curl=0 200\n200'                  | 1 | docker exec lb curl *
+    http2      | 'exec.curl=0 200+status[$(>$FAKE/ran)]' | 1 | docker exec lb curl *
+END
+  write_table "$NEXT_TABLE" private
+  start_proxy "'servers=web/local web/ops2' response=200 'exec.getent=0 172.18.0.5 STREAM web'"
+  deploy drain '' lb/web/ops1
+  deploy resume 0
+  assert_called 'send_checks 172.18.0.5:83 /up web 200'
+  assert_called 'haproxy set server web/local addr 172.18.0.5 port 83'
 }
 
 @test "an update that changes the port" {
-  write_config "$WORK/haproxy/lb.cfg" 81
-  start_proxy "web/ops2.health=DOWN 'exec.curl=0 404' 'servers=web/ops1 web/ops2 web/ops3'"
+  write_table "$NEXT_TABLE" next-port
+  start_proxy "web/ops2.health=DOWN response=404 'servers=web/ops1 web/ops2 web/ops3'"
   deploy drain ops2 lb/web/ops1 # ops2 has been updated, and only waits for the proxy
   assert_status 0
   save_host drained
   deploy resume 0
-  assert_called 'proxy curl * Host: shop.test http://10.0.0.1:81/up'
+  assert_called 'send_checks 10.0.0.1:81 /up web 200-299,404'
   assert_changes 'web/ops1 addr 10.0.0.1 port 81; disable health web/ops1; web/ops1 health up; web/ops1 state ready'
   deploy restore_routes lb/web/ops1
   assert_changes 'web/ops1 addr 10.0.0.1 port 80; enable health web/ops1'
 
   restore_host drained
-  set_haproxy 'exec.curl=0 300'
+  set_haproxy response=300
   deploy resume 0
   assert_status 1
   assert_output 'ops1 fails the new health check of route web of proxy lb at 10.0.0.1:81'
   assert_changes 'web/ops1 state ready'
 
   restore_host drained
-  set_haproxy 'exec.curl=0 200+status[$(>$FAKE/ran)]'
-  deploy resume 0
-  assert_status 1
-  refute_file "$FAKE/ran"
-
-  restore_host drained
+  set_haproxy response=404
   deploy resume 2 failed
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
-  refute_called '* curl *:81/up'
+  refute_called 'send_checks *:81 *'
 }
 
 @test "the server of a route that moves to the updated service stays with its present one" {
-  write_config "$WORK/haproxy/lb.cfg" 81
-  write_file "${CONFIG%.cfg}.map" '# route shop.test web old'
-  write_file "$WORK/haproxy/lb.map" '# route shop.test web new'
+  write_table "$NEXT_TABLE" wiki
   start_proxy
   deploy drain '' lb/web/ops1
   assert_status 0
@@ -371,32 +393,49 @@ END
   deploy resume 0 updated
   assert_changes
 
-  write_file "$WORK/haproxy/lb.map" '# route shop.test web new old'
+  write_table "$NEXT_TABLE" shared
   deploy drain '' lb/web/ops1
   assert_changes 'web/ops1 state drain'
 }
 
 @test "a surge container takes the requests of the only server" {
   local surge=web/ops1.surge
-  start_proxy "servers=web/ops1 'exec.curl=0 500'"
+  start_proxy "servers=web/ops1 response=500"
   deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
   assert_status 1
   assert_output 'the new version fails the health check of route web of proxy lb; the existing container was not'
   assert_changes ''
 
-  set_haproxy 'exec.curl=0 200'
+  set_haproxy response=200
   deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
   assert_changes \
-    "add server $surge 10.0.0.1:3080 weight 5; $surge addr 10.0.0.1 port 3080; $surge state ready; web/ops1 state drain"
-  deploy resume 0
-  assert_changes "web/ops1 state ready; $surge state maint; del server $surge"
+    "add server $surge 10.0.0.1:3080; $surge addr 10.0.0.1 port 3080; $surge state ready; web/ops1 state drain"
+  assert_requests 5
+  deploy resume 60 updated
+  local returned='web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
+  assert_changes "$returned; $surge state maint; del server $surge"
+  assert_requests 8
+}
+
+check_surge_options() { # ROUTE SERVER PORT OPTIONS
+  rm -rf "$DRAINED"*
+  write_table "$TABLE" "$1"
+  start_proxy "servers=web/$2 'exec.curl=0 200'"
+  deploy drain '' "lb/web/$2=host:$3=10.0.0.1:3080"
+  assert_called "haproxy add server web/$2.surge 10.0.0.1:3080 $4"
+}
+
+@test "the server of a surge container makes the same connections as the one that it replaces" {
+  each_row check_surge_options <<'END'
+    shared | web.http:ops1 | 80 | weight 1
+    tls    | ops1          | 80 | ssl verify none sni str(web)
+    http2  | ops1          | 82 | proto h2
+END
 }
 
 @test "draining a host spares leaders, private ports and the last healthy server" {
-  printf '%s\n' 'backend master' '  http-check expect string elected_time' '  server ops2 10.0.0.2:5050' \
-    'backend db' '  default-server on-marked-down shutdown-sessions' '  server ops2 10.0.0.2:5432' \
-    'backend own' '  server a:local a:80' 'backend last' '  server a:ops2 10.0.0.2:90' >>"$CONFIG"
-  start_proxy "'servers=web/ops1 web/ops2 master/ops1 master/ops2 db/ops1 db/ops2 own/a:local own/b last/a:ops2'"
+  write_table "$TABLE" plain leader=db private=own shared=last
+  start_proxy "'servers=web/ops1 web/ops2 db/ops1 db/ops2 own/local own/b last/web.http:ops2'"
   deploy exclude 60 lb '' ops2 local
   assert_changes 'web/ops2 state maint'
   assert_report routes lb '"notes":["route last of proxy lb still uses ops2, because it has no other healthy server"]'
@@ -414,6 +453,22 @@ END
   assert_file "$OWNER/drained" ''
   deploy mark serving
   refute_file "$OWNER/drained"
+}
+
+@test "raw lines do not keep a host from being drained" {
+  write_table "$TABLE" raw-shutdown raw-server=more
+  start_proxy "'servers=web/ops1 web/ops2 more/ops1 more/ops3'"
+  deploy exclude 60 lb '' ops2 ops3
+  assert_status 0
+  assert_changes 'web/ops2 state maint; more/ops3 state maint'
+
+  set_haproxy state=deaf
+  deploy exclude 60 lb ''
+  assert_output 'cannot reach the runtime API of proxy lb'
+  rm "$TABLE"
+  deploy exclude 60 lb '' ops2
+  assert_status 1
+  assert_output 'the route table of proxy lb is missing'
 }
 
 @test "a drained host releases the virtual address, and accepts connections again in any case" {

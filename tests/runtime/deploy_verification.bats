@@ -59,10 +59,8 @@ check_routes() { # ENTRY EXCUSED STATUS
 }
 
 @test "only a new failure of an expected route or server counts" {
-  write_file "$GENERATED/haproxy/lb.cfg"
-  write_file "$STATE/config/lb/lb.map" '# route a.test dead' '# route b.test dies' '# route c.test half'
-  write_file "$STATE/config/lb/lb.cfg" 'backend half' '  server ops1 10.0.0.1:80 check' \
-    '  server ops2 10.0.0.2:80 check'
+  write_table "$TABLE" plain={dead,dies,half}
+  write_table "$GENERATED/haproxy/lb.routes" plain={dead,dies,half}
   use_fake_haproxy
   set_haproxy 'servers=dead/ops1 dies/ops1 half/ops1 half/ops2' dead/ops1.health=DOWN
   deploy note_failures lb

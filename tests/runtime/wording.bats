@@ -2,6 +2,7 @@
 # shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
 # Messages use the names of the source, and their advice suits the command that the reader has run.
 load harness
+load deploy
 
 # check_output MODULES CODE EXPECTED
 check_output() {
@@ -50,16 +51,19 @@ END
 }
 
 @test "routes and servers have the names of the source" {
+  mkdir -p "${TABLE%/*}"
+  cp "$COMPILED_TABLE" "$TABLE"
   each_row check_output <<'END'
-    proxy/haproxy_api | describe_route lb/_/ops1                | route * of proxy lb
-    proxy/haproxy_api | describe_route lb/path:_:media          | route */media of proxy lb
-    proxy/haproxy_api | describe_route lb/path:_.a.b:x_y:_::7ez | route *.a.b/x_y/~z of proxy lb
-    proxy/haproxy_api | describe_route lb/port:5432             | route :5432 of proxy lb
-    proxy/haproxy_api | describe_server lb/_/web-2.http:ops2    | web-2 on ops2
-    proxy/haproxy_api | set_host ops1; describe_server lb/_/local | ops1
+    proxy/routes | describe_route lb/path:_:_::7emedia/ops1             | route */~media of proxy lb
+    proxy/routes | describe_route lb/unknown                            | route unknown of proxy lb
+    proxy/routes | describe_server lb/plain.test/ops2.surge             | ops2
+    proxy/routes | describe_server lb/shared.test/wiki.http:ops2        | wiki on ops2
+    proxy/routes | describe_server lb/literal.test/10.0.9.1:80          | 10.0.9.1:80
+    proxy/routes | set_host ops1; describe_server lb/private.test/local | ops1
 END
-  check_output proxy/health 'name_pending_routes lb <<<"no new server has passed the health check of _/a., _; stop"' \
-    'no new server has passed the health check of route * of proxy lb'
+  local message='no new server has passed the health check of' backend=path:_:_::7emedia
+  check_output proxy/health "name_pending_routes lb <<<'$message $backend/a., $backend; stop'" \
+    "$message route */~media of proxy lb"
   refute_in_runtime 'route \$\{?(server|backend)|\$\{server##\*/\} [a-z]'
 }
 

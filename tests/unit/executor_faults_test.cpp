@@ -18,8 +18,7 @@ DeploymentEnd deploy_to(FakeCluster& cluster, std::optional<std::pair<std::size_
   static const auto source = FakeCluster::source();
   const Scope scope{.cluster = source, .hosts = {"h1", "h2", "h3"}, .prune = true};
   artifact::Tree tree;
-  tree.artifacts["haproxy/edge.cfg"] = {};
-  tree.artifacts["haproxy/edge.map"] = {};
+  tree.artifacts["haproxy/edge.routes"] = {};
   const Settings settings{.parallel = 1};  // so that each run makes its calls in the same order
   const Hosts hosts(scope, tree, settings, cluster);
   const platform::InterruptCounter interrupts;

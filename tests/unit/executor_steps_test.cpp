@@ -42,7 +42,7 @@ struct FakeRollout : remote::Transport {
 
   bool succeeds() {
     artifact::Tree tree;
-    for (const auto* path : {backend::host_script, "haproxy/edge.cfg", "haproxy/edge.map"}) {
+    for (const auto* path : {backend::host_script, "haproxy/edge.routes"}) {
       tree.artifacts[path] = {};
     }
     const Settings settings{.wait_seconds = 0};
@@ -94,6 +94,27 @@ TEST_CASE("the number of calls is linear in hosts if each has a proxy for a priv
   CHECK(rollout.hosts_of("resume") == rollout.updates());
   const std::size_t route_checks = 2, surge_calls = 2, update_calls = 3, rechecks = 3;
   CHECK(rollout.calls.size() <= host_count * (route_checks + surge_calls + update_calls + rechecks));
+}
+
+/// Returns the number of calls of a rolling update of a published port, with proxies on the first hosts.
+std::size_t count_calls_with_proxies(int host_count, int proxy_count) {
+  FakeRollout rollout(host_count);
+  auto& shop = rollout.shop;
+  const auto& hosts = shop.service("web").hosts;
+  shop.service("edge").hosts = {hosts.begin(), hosts.begin() + proxy_count};
+  for (const auto& host : shop.cluster.hosts) {
+    shop.add<FilesReport>(host.name).linked = {"db", "migrate", "edge", "web"};
+  }
+  for (const auto& host : shop.service("edge").hosts) shop.report(host, "edge", Report::Action::keep);
+  rollout.dead_routes = [] { return ""; };
+  CHECK(rollout.succeeds());
+  return rollout.calls.size();
+}
+
+// cli/init checks that the starter has this layout.
+TEST_CASE("the number of calls is linear in hosts if three of them have a proxy for a published port") {
+  CHECK(count_calls_with_proxies(30, 3) <= 3 * count_calls_with_proxies(10, 3) + 10);
+  CHECK(count_calls_with_proxies(30, 30) > 5 * count_calls_with_proxies(10, 10));
 }
 
 TEST_CASE("an outdated proxy is drained of a port that becomes private") {
@@ -223,7 +244,7 @@ TEST_CASE("another host of a scheduler reports its apps if the first is lost") {
 
   rollout.status_of = [](const auto& call) { return call == "probe@h1" ? 255 : 0; };
   artifact::Tree tree;
-  for (const auto* path : {backend::host_script, "haproxy/edge.cfg", "haproxy/edge.map"}) {
+  for (const auto* path : {backend::host_script, "haproxy/edge.routes"}) {
     tree.artifacts[path] = {};
   }
   const Settings settings;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/api/route_table_file.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
@@ -609,11 +610,16 @@ std::optional<Deployment::Secret> source_of(model::SecretView secret) {
 }
 
 std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::string& proxy) {
-  const auto map = tree.artifacts.find("haproxy/" + proxy + ".map");
-  if (map == tree.artifacts.end()) return {};
+  const auto file = tree.artifacts.find(route_table_path(proxy));
+  if (file == tree.artifacts.end()) return {};
   std::vector<std::string> table;
-  for (const auto& line : split(map->second.bytes, "\n")) {
-    if (line.starts_with(route_table_prefix)) table.push_back(line.substr(route_table_prefix.size()));
+  for (const auto& line : split(file->second.bytes, "\n")) {
+    const auto words = split(line, " ");  // pattern PATTERN backend=BACKEND [targets=TARGET,...]
+    if (words.size() < 3 || words[0] != "pattern") continue;
+    auto& entry = table.emplace_back(words[1]);
+    for (std::size_t i = 2; i < words.size(); ++i) {
+      entry += " " + replace_all(words[i].substr(words[i].find('=') + 1), ",", " ");
+    }
   }
   return table;
 }

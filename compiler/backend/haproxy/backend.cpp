@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/backend/api/route_table_file.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
@@ -121,6 +122,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     };
     put(render_config(proxy), "haproxy/" + proxy.name + ".cfg");
     put(render_route_map(proxy), "haproxy/" + proxy.name + ".map");
+    put(render_route_table(proxy), backend::route_table_path(proxy.name));
     if (has_apps(proxy)) put(render_app_table(proxy), "haproxy/" + proxy.name + ".apps");
     if (has_settings_file(input.model, model::ProxyView(input.model[id]))) {
       put(render_settings(proxy), "haproxy/" + proxy.name + ".settings");

@@ -166,20 +166,6 @@ void add_timeouts(Lines& lines, model::RouteTimeoutsView timeouts) {
         std::pair{"tunnel", timeouts.tunnel()}}) {
     if (time) lines.add(fmt::format("  timeout {} {}", name, config_time(*time)), time.span());
   }
-  // HAProxy has no such setting. runtime/proxy/routes.sh reads this line.
-  if (const auto drain = timeouts.drain()) {
-    lines.add(fmt::format("  # drain-seconds {}", (drain->milliseconds + 999) / 1000), drain.span());
-  }
-}
-
-/// Returns the Host header of health checks.
-SpannedString check_host(const Route& route) {
-  for (const auto& [name, value] : route.source.request_headers()) {
-    if (to_lower(name) == "host" && !value->empty()) return {*value, value.span()};
-  }
-  const auto* pattern = route.exact_host();
-  return pattern == nullptr ? SpannedString{"localhost", route.span}
-                            : SpannedString{pattern->host, pattern->span};
 }
 
 void add_check(Lines& all, const Proxy& proxy, const Route& route) {
@@ -190,7 +176,7 @@ void add_check(Lines& all, const Proxy& proxy, const Route& route) {
   const auto status = route.source.check_status();
   lines.add("  option httpchk", check.span);
   // Marathon protects every path, including /ping. The container's start script sets the variable.
-  const bool logs_in = check.is_marathon && proxy.marathon_credentials;
+  const bool logs_in = check_logs_in(proxy, route);
   lines.add(fmt::format("  http-check send meth GET uri {} ver HTTP/1.1 hdr Host {}{}", word(*check.path),
                         format_word(host.text),
                         logs_in ? " hdr Authorization \"Basic ${HERD_MARATHON_LOGIN}\"" : ""),
@@ -231,41 +217,54 @@ void add_timing(Lines& lines, const Route& route) {
   }
 }
 
+/// Returns the name that the certificate of a server must have, or the empty string.
+std::string certificate_name(const Route& route) {
+  const auto* pattern = route.exact_host();
+  return route.source.backend_tls().server_name().value_or(pattern == nullptr ? "" : pattern->host);
+}
+
 /// Returns the options that verify the certificate of a server and select it by name.
 std::string tls_options(const Route& route, const Target& target) {
-  const auto tls = route.source.backend_tls();
-  const auto* pattern = route.exact_host();
-  const auto name = tls.server_name().value_or(pattern == nullptr ? "" : pattern->host);
+  if (!target.tls) return "";
+  const auto name = certificate_name(route);
+  const auto authorities =
+      route.ca ? word("/run/secrets/" + route.ca->text) : "/etc/ssl/certs/ca-certificates.crt";
+  const auto verification = route.source.backend_tls().verify().value_or(true)
+                                ? fmt::format(" verify required verifyhost {} ca-file {}", name, authorities)
+                                : " verify none";
+  return " ssl" + verification + (name.empty() ? "" : fmt::format(" sni str({})", name));
+}
+
+std::string check_tls_options(const Route& route, const Target& target) {
+  if (!target.check_tls) return target.tls ? " no-check-ssl" : "";
+  const auto name = certificate_name(route);
   // If only the check uses TLS, no client data depends on the certificate.
-  const bool verify = target.tls && tls.verify().value_or(true);
-  auto text = verify ? fmt::format(" verify required verifyhost {} ca-file {}", name,
-                                   route.ca ? word("/run/secrets/" + route.ca->text)
-                                            : "/etc/ssl/certs/ca-certificates.crt")
-                     : " verify none";
-  if (target.tls) text = " ssl" + text + (name.empty() ? "" : fmt::format(" sni str({})", name));
-  if (target.check_tls) text += " check-ssl" + (name.empty() ? "" : " check-sni " + name);
-  return target.check_tls ? text : text + " no-check-ssl";
+  const std::string verification = target.tls ? "" : " verify none";
+  return verification + " check-ssl" + (name.empty() ? "" : " check-sni " + name);
 }
 
 /// Returns the options that select HTTP/2. With TLS, a server also needs that announced in the handshake.
-std::string http2_options(const Route& route, const Target& target) {
-  std::string text;
-  if (target.http2) text += target.tls ? " proto h2 alpn h2" : " proto h2";
-  if (!route.check.path) return text;
-  if (target.check_http2) {
-    return text + (target.check_tls ? " check-proto h2 check-alpn h2" : " check-proto h2");
-  }
-  // Otherwise, the check would use the protocol of the server.
-  return target.http2 ? text + " check-proto h1" : text;
+std::string http2_options(const Target& target) {
+  if (!target.http2) return "";
+  return target.tls ? " proto h2 alpn h2" : " proto h2";
+}
+
+std::string check_http2_options(const Route& route, const Target& target) {
+  if (!route.check.path) return "";
+  if (target.check_http2) return target.check_tls ? " check-proto h2 check-alpn h2" : " check-proto h2";
+  return target.http2 ? " check-proto h1" : "";  // otherwise, the check would use the protocol of the server
+}
+
+std::string weight_option(const Target& target) {
+  return target.weight ? fmt::format(" weight {}", *target.weight) : "";
 }
 
 void add_servers(Lines& all, const Route& route, const Target& target) {
   std::string options;
-  if (target.check_port) options += fmt::format(" port {}", *target.check_port);
-  if (target.slots && !target.slots->check_port.empty()) options += " port 9";  // the refresher sets it
-  if (target.weight) options += fmt::format(" weight {}", *target.weight);
-  if (target.tls || target.check_tls) options += tls_options(route, target);
-  options += http2_options(route, target);
+  if (const auto port = check_port_option(target)) options += fmt::format(" port {}", *port);
+  options += weight_option(target);
+  options += tls_options(route, target) + check_tls_options(route, target);
+  options += http2_options(target) + check_http2_options(route, target);
   Lines lines(route.span);
   for (const auto& server : target.servers) {
     lines.add(
@@ -287,6 +286,29 @@ void add_servers(Lines& all, const Route& route, const Target& target) {
 }
 
 }  // namespace
+
+SpannedString check_host(const Route& route) {
+  for (const auto& [name, value] : route.source.request_headers()) {
+    if (to_lower(name) == "host" && !value->empty()) return {*value, value.span()};
+  }
+  const auto* pattern = route.exact_host();
+  return pattern == nullptr ? SpannedString{"localhost", route.span}
+                            : SpannedString{pattern->host, pattern->span};
+}
+
+bool check_logs_in(const Proxy& proxy, const Route& route) {
+  return route.check.is_marathon && proxy.marathon_credentials;
+}
+
+std::optional<std::int64_t> check_port_option(const Target& target) {
+  constexpr std::int64_t placeholder = 9;  // the refresher replaces it
+  if (target.slots && !target.slots->check_port.empty()) return placeholder;
+  return target.check_port;
+}
+
+std::string connection_options(const Route& route, const Target& target) {
+  return weight_option(target) + tls_options(route, target) + http2_options(target);
+}
 
 void add_resolvers(Lines& lines, const Proxy& proxy) {
   std::vector<Span> origins;

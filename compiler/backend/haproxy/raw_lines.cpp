@@ -28,26 +28,6 @@ constexpr auto secret_keywords =
 constexpr auto assigning_keywords =
     std::to_array<std::string_view>({"set-header", "add-header", "hdr", "setenv", "presetenv"});
 
-/// Splits a line at spaces outside quotes, and removes the quotes. A comment counts as words, because it is
-/// written to the generated file too.
-RawWords raw_words(std::string_view line) {
-  RawWords words(1);
-  char quote = 0;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const char c = line[i];
-    if (c == '\\' && quote != '\'' && i + 1 < line.size()) {
-      words.back() += line[++i];
-    } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
-      quote = quote == 0 ? c : '\0';
-    } else if (quote != 0 || (c != ' ' && c != '\t')) {
-      words.back() += c;
-    } else if (!words.back().empty()) {
-      words.emplace_back();
-    }
-  }
-  return words;
-}
-
 /// Returns whether `value` is written out, and is not read from a variable or a sample such as a map.
 bool is_written_out(std::string_view value) {
   return !value.empty() && value.find("%[") == value.npos && value.find("${") == value.npos;
@@ -84,10 +64,6 @@ void check_raw_secret(model::ProxyView proxy, const SpannedString& line, Diagnos
   model::attach_owner(*proxy, mark, sink);
 }
 
-bool starts_section(std::string_view line) {
-  return is_one_of(section_keywords, line.substr(0, line.find_first_of(" \t#")));
-}
-
 bool is_raw_control(char c) {
   return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f;
 }
@@ -114,6 +90,28 @@ std::vector<SpannedString> checked_lines(model::ProxyView proxy,
 }
 
 }  // namespace
+
+RawWords raw_words(std::string_view line) {
+  RawWords words(1);
+  char quote = 0;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const char c = line[i];
+    if (c == '\\' && quote != '\'' && i + 1 < line.size()) {
+      words.back() += line[++i];
+    } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
+      quote = quote == 0 ? c : '\0';
+    } else if (quote != 0 || (c != ' ' && c != '\t')) {
+      words.back() += c;
+    } else if (!words.back().empty()) {
+      words.emplace_back();
+    }
+  }
+  return words;
+}
+
+bool starts_section(std::string_view line) {
+  return is_one_of(section_keywords, line.substr(0, line.find_first_of(" \t#")));
+}
 
 std::vector<SpannedString> build_raw_lines(model::ProxyView proxy,
                                            model::ListView<model::Typed<std::string>> source,

@@ -6,6 +6,13 @@
 
 namespace herdc::haproxy {
 
+/// Splits a line at spaces outside quotes, and removes the quotes. A comment counts as words, because it is
+/// written to the generated file too.
+std::vector<std::string> raw_words(std::string_view line);
+
+/// Returns whether a raw line is the first one of a section.
+bool starts_section(std::string_view line);
+
 /// Returns the raw lines for the inside of a section. A string may hold several lines.
 ///
 /// Reports a line that has a control character, starts another section or contains a literal secret. The

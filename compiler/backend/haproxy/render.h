@@ -18,6 +18,9 @@ artifact::Lines render_config(const Proxy& proxy);
 /// Renders haproxy/PROXY.map, in which HAProxy looks up the route for a host name and a path.
 artifact::Lines render_route_map(const Proxy& proxy);
 
+/// Renders haproxy/PROXY.routes, from which the scripts read the facts about the routes.
+artifact::Lines render_route_table(const Proxy& proxy);
+
 /// Renders haproxy/PROXY.apps, which lists the apps for the refresher in the proxy's container.
 artifact::Lines render_app_table(const Proxy& proxy);
 

@@ -43,6 +43,8 @@ struct Server {
   std::string address;  ///< "ADDRESS:PORT"
   std::vector<Span> spans;
   bool is_container = false;  ///< the address is the name of a container on the same host
+  std::string host = {};      ///< the machine that publishes it, if that is one of the cluster
+  std::string service = {};   ///< its service, if `name` has to tell it apart from others
 };
 
 /// Placeholder servers for the tasks of an app. The refresher in the proxy's container fills them at run

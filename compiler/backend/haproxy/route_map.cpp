@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <map>
 
-#include "compiler/backend/api/deployment.h"
 #include "compiler/backend/haproxy/sections.h"
 #include "compiler/images/contexts.h"
 #include "compiler/support/base/text.h"
@@ -49,27 +48,6 @@ constexpr std::string_view path_rules =
   http-request set-var(txn.route) var(txn.site),concat(,txn.path),map_beg(FILE,unknown:host)
   http-request set-var(txn.loose_route) var(txn.site),concat(~,txn.loose),map_beg(FILE,unknown:host)
   http-request deny deny_status 400 if by_path !{ var(txn.route),strcmp(txn.loose_route) eq 0 })x";
-
-/// Adds the comments from which a deployment learns where the installed routes lead.
-void add_route_table(Lines& lines, const Proxy& proxy) {
-  lines.add("").add("# For `herdc deploy`: each pattern, its backend, and the services and apps behind it.");
-  for (const auto& route : proxy.routes) {
-    std::string names;
-    std::vector origins{route.span};
-    for (const auto& target : route.targets) {
-      origins.push_back(target.span);
-      if (!target.port) continue;
-      names += " " + target.owner.text;
-      origins.insert(origins.end(), {target.port.span(), target.owner.span});
-    }
-    for (const auto& pattern : route.patterns) {
-      auto all = origins;
-      all.push_back(pattern.span);
-      lines.add(fmt::format("{}{} {}{}", backend::route_table_prefix, pattern.text, route.backend, names),
-                all);
-    }
-  }
-}
 
 }  // namespace
 
@@ -144,7 +122,6 @@ Lines render_route_map(const Proxy& proxy) {
           {entry.pattern->span, entry.route->span, own->second.pattern->span, others});
     }
   }
-  add_route_table(lines, proxy);
   return lines;
 }
 

@@ -2,7 +2,7 @@
 
 #include "compiler/backend/haproxy/render.h"
 
-/// The parts of `render_config`.
+/// The parts of `render_config`, and the facts that `render_route_table` shares with them.
 namespace herdc::haproxy {
 
 /// Quotes `value` as one word of the configuration.
@@ -28,5 +28,17 @@ void add_resolvers(artifact::Lines& lines, const Proxy& proxy);
 
 /// Adds the backend of `route`.
 void add_backend(artifact::Lines& all, const Proxy& proxy, const Route& route);
+
+/// Returns the Host header of a route's health checks.
+SpannedString check_host(const Route& route);
+
+/// Returns whether the health checks of a route send the proxy's `marathon_credentials`.
+bool check_logs_in(const Proxy& proxy, const Route& route);
+
+/// Returns the option `port` of a target's servers, or nothing if checks use the routed port.
+std::optional<std::int64_t> check_port_option(const Target& target);
+
+/// Returns the options of a target's servers that concern requests and not checks, each after a space.
+std::string connection_options(const Route& route, const Target& target);
 
 }  // namespace herdc::haproxy

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/api/route_table_file.h"
 #include "compiler/backend/haproxy/app_targets.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
@@ -213,7 +214,8 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
 }
 
 model::Configuration proxy_configuration(const Model& model, ProxyView proxy, const Polling& polling) {
-  std::vector<std::string> files{"haproxy/" + proxy->name + ".cfg", "haproxy/" + proxy->name + ".map"};
+  std::vector<std::string> files{"haproxy/" + proxy->name + ".cfg", "haproxy/" + proxy->name + ".map",
+                                 backend::route_table_path(proxy->name)};
   if (polling.is_needed) files.push_back("haproxy/" + proxy->name + ".apps");
   if (has_settings_file(model, proxy)) files.push_back("haproxy/" + proxy->name + ".settings");
   // The image's own script validates the files, because it also loads others, such as the user lists.

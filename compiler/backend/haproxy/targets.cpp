@@ -33,18 +33,24 @@ void add_service(const RouteBuilder& builder, const RouteTarget& source, PortVie
   const auto prefix = source.weight || is_replica ? topology::server_prefix(builder.model, port) : "";
   if (is_replica) target.spans.push_back(service.replicas().span());
   if (source.weight) target.spans.insert(target.spans.end(), {service->span, service.name().span()});
+  const auto shown_service = prefix.empty() ? "" : service->name;
   if (is_private(port)) {
-    target.servers.push_back({prefix + "local",
-                              fmt::format("{}:{}", service->name, *number),
-                              {port.span(), port.publish().span(), service->span, service.name().span()},
-                              true});
+    target.servers.push_back(
+        {.name = prefix + "local",
+         .address = fmt::format("{}:{}", service->name, *number),
+         .spans = {port.span(), port.publish().span(), service->span, service.name().span()},
+         .is_container = true,
+         .service = shown_service});
     return;
   }
   for (const auto id : service.on()) {
     const auto& host = builder.model.hosts[*id];
-    target.servers.push_back({prefix + host.name,
-                              fmt::format("{}:{}", port.address().at(*id).value_or(host.address), *number),
-                              {port.span(), host.span, service.on().span()}});
+    target.servers.push_back(
+        {.name = prefix + host.name,
+         .address = fmt::format("{}:{}", port.address().at(*id).value_or(host.address), *number),
+         .spans = {port.span(), host.span, service.on().span()},
+         .host = host.name,
+         .service = shown_service});
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <ostream>
 
+#include "compiler/backend/api/route_table_file.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/support/base/assert.h"
@@ -608,11 +609,9 @@ Answer HostClient::drain(const Draining& draining) const {
   for (const auto& [server, endpoints] : draining.servers) {
     words.push_back(endpoints.empty() ? server : server + "=" + join(endpoints, ","));
   }
-  Names configurations;
-  for (const auto& proxy : draining.next_proxies) {
-    configurations.insert({"haproxy/" + proxy + ".cfg", "haproxy/" + proxy + ".map"});
-  }
-  return call(Duration::change, {std::move(words), hosts_.generated(configurations)});
+  Names tables;
+  for (const auto& proxy : draining.next_proxies) tables.insert(backend::route_table_path(proxy));
+  return call(Duration::change, {std::move(words), hosts_.generated(tables)});
 }
 
 ResumeAnswer HostClient::resume(const Resumption& resumption) const {

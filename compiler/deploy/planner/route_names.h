@@ -3,7 +3,7 @@
 #include <string>
 
 /// Translates HAProxy's names, which the hosts report, to those of the source.
-/// runtime/proxy/haproxy_api.sh does the same for the messages of the scripts.
+/// The scripts find the same names in the route table.
 namespace herdc::deploy {
 
 /// Returns "route LABEL" for the result of `topology::backend_name`.

@@ -280,9 +280,9 @@ check_isolation() {
 
 report_proxies() {
   local file proxy
-  for file in haproxy/*.cfg; do
+  for file in haproxy/*.routes; do
     proxy=${file#*/}
-    proxy=${proxy%.cfg}
+    proxy=${proxy%.routes}
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
     report_routes "$proxy"

@@ -42,8 +42,8 @@ update_service() {
   local release=$1 name=$2 deployed status=0
   admit "$name"
   protect_releases
-  if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
-    require_new_servers "$name" "$release/haproxy/$name.cfg"
+  if [[ -f $release/haproxy/$name.routes ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
+    require_new_servers "$name" "$release/haproxy/$name.routes"
   fi
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
   forget_moved_names "$name" "$release"

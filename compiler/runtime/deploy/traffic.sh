@@ -11,8 +11,8 @@ report_route_tables() {
   local id name
   for id in "${!service_of[@]}"; do
     name=${service_of[$id]}
-    locate_proxy_config "$name"
-    [[ ${container[$id.name]} == "$name" && -f $REPLY && -f ${REPLY%.cfg}.map ]] || continue
+    locate_present_table "$name"
+    [[ ${container[$id.name]} == "$name" && -f $REPLY ]] || continue
     if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
       report_route_table "$name" "$REPLY"
     fi

@@ -3,8 +3,9 @@
 #
 # A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
 # service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
-import common/capture common/lists common/messages common/report common/waiting docker/containers
-import proxy/outcomes proxy/health deploy/releases proxy/routes deploy/scripts deploy/session
+import common/capture common/lists common/messages common/report common/waiting
+import deploy/releases deploy/scripts deploy/session
+import proxy/haproxy_api proxy/health proxy/outcomes proxy/route_table proxy/routes
 
 new_failures='' # the result of has_no_new_failure
 
@@ -68,7 +69,7 @@ forget_dead_routes() {
 # --- Running the checks ---
 
 # is_running_proxy SERVICE
-is_running_proxy() { [[ -f $work/tree/haproxy/$1.cfg ]] && is_running_now "$1"; }
+is_running_proxy() { [[ -f $work/tree/haproxy/$1.routes ]] && is_proxy_up "$1"; }
 
 # check_deployed_service SERVICE
 check_deployed_service() {
@@ -81,14 +82,19 @@ check_deployed_service() {
 
 # print_expected_backends PROXY BACKEND EXCUSED: prints those that must work, among all if BACKEND is empty.
 print_expected_backends() {
-  local proxy=$1 only=$2 excused=$3 backend
-  locate_proxy_config "$proxy"
-  while read -r backend; do
+  local proxy=$1 only=$2 excused=$3 table backend
+  local -a backends
+  locate_present_table "$proxy"
+  table=$REPLY
+  list_rows "$table" route backends
+  for backend in "${backends[@]}"; do
+    find_field "$table" route "$backend" label
+    has_field "$table" pattern "$REPLY" backend || continue # it comes from raw lines
     [[ ${only:-$backend} == "$backend" && ,$excused, != *",$proxy/$backend,"* ]] || continue
     if ! has_failed_before "$proxy" "\"name\":\"route\",\"subject\":\"$backend\""; then
       echo "$backend"
     fi
-  done < <(awk '$1 == "#" && $2 == "route" && !seen[$4]++ { print $4 }' "${REPLY%.cfg}.map")
+  done
 }
 
 # check_backends PROXY EXCUSED BACKEND...: works like check_routes for some backends, without the excused hosts.

@@ -3,9 +3,8 @@
 #
 #   1. drain_servers   before the update
 #   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
-import common/files common/messages common/waiting docker/containers
-import proxy/checks proxy/diversion proxy/drain_files proxy/drain_lease proxy/haproxy_api proxy/health
-import proxy/routes
+import common/messages common/waiting
+import proxy/checks proxy/diversion proxy/drain_files proxy/drain_lease proxy/haproxy_api proxy/health proxy/routes
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
 readonly stop_seconds=60          # what the lease allows for an update, besides the wait for its health
@@ -16,10 +15,11 @@ busy_servers=() # those whose requests in progress drain_servers waits for
 
 # drain_servers DIRECTORY [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits
 # for those in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while
-# one of the PEERS, a comma-separated list of hosts, is not. DIRECTORY may hold the next configurations and maps.
+# one of the PEERS, a comma-separated list of hosts, is not. DIRECTORY may hold the next route tables.
 # Without end_draining, the servers return after SECONDS and `stop_seconds`.
 drain_servers() {
   local directory=$1 seconds=60 peers entry proxy server
+  local -a watched
   shift
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
@@ -30,21 +30,20 @@ drain_servers() {
   lock_drain
   resume_servers 0 || true # those of an interrupted deployment
   start_drain_lease "$((seconds + stop_seconds))"
-  install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
-    if [[ -f $directory/$proxy.cfg ]]; then
-      cp -- "$directory/$proxy.cfg" "$next_routes/"
-    fi
-    if ! is_route_moving "${entry%%=*}" "$directory/$proxy.map"; then
+    keep_next_table "$proxy" "$directory/$proxy.routes"
+    if ! is_route_moving "${entry%%=*}"; then
       drain_server "$seconds" "$peers" "$entry"
     fi
   done
   unlock_drain
 
   # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
-  for server in $(print_files "$watched_list"); do
-    if [[ -n $(print_drain_seconds "$server") ]]; then
+  read_servers "$watched_list" watched
+  for server in "${watched[@]}"; do
+    find_drain_seconds "$server"
+    if [[ -n $REPLY ]]; then
       busy_servers+=("$server")
     fi
   done
@@ -54,47 +53,47 @@ drain_servers() {
 # drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
 # server of a backend is added to `watched_list` instead.
 drain_server() {
-  local seconds=$1 peers=$2 entry=$3 server table
-  if ! table=$(print_backend_table "${entry%%=*}"); then
-    is_running_now "${entry%%/*}" || return 0
-    die "$failed" "cannot reach the runtime API of proxy ${entry%%/*}"
+  local seconds=$1 peers=$2 entry=$3 server=${3%%=*}
+  if ! read_backend "$server"; then
+    is_proxy_up "${server%%/*}" || return 0
+    die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
   fi
-  server=$(print_server_name "$table" "${entry%%=*}")
-  if ! has_server_status "$table" "$server" UP && ! has_server_status "$table" "$server" DOWN; then
+  find_server_name "$server"
+  server=$REPLY
+  if ! has_server_status "$server" UP && ! has_server_status "$server" DOWN; then
     return 0 # it is unknown to this proxy, or disabled
   fi
 
   if [[ $entry == *=* ]]; then
     divert_to_surge "$seconds" "$server" "${entry#*=}"
-    table=$(print_backend_table "$server")
-  elif has_server_status "$table" "$server" UP; then
-    require_healthy_peers "$table" "$server" "$peers"
+  elif has_server_status "$server" UP; then
+    require_healthy_peers "$server" "$peers"
   fi
 
-  if is_only_healthy_server "$table" "$server"; then
+  if is_only_healthy_server "$server"; then
     echo "$server" >>"$watched_list"
     return 0
   fi
   echo "$server" >>"$drained_list"
   # The requests to a server that is down only hang, and waiting for them would delay its repair.
-  if ! has_server_status "$table" "$server" DOWN; then
+  if ! has_server_status "$server" DOWN; then
     busy_servers+=("$server")
   fi
   # In the state `drain`, a server still receives the clients whose cookie names it. Neither state closes connections.
-  if is_sticky_server "$server"; then
-    set_server "$server" 'state maint'
+  if has_route_flag "$server" sticky; then
+    set_servers 'state maint' "$server"
   else
-    set_server "$server" 'state drain'
+    set_servers 'state drain' "$server"
   fi
 }
 
-# require_healthy_peers TABLE SERVER PEERS: postpones the update if the same server on one of the PEERS is down, unless
-# that one is only waiting for the proxy's next port or check.
+# require_healthy_peers SERVER PEERS: postpones the update if read_backend has found the same server on one of the PEERS
+# down, unless that one is only waiting for the proxy's next port or check.
 require_healthy_peers() {
-  local table=$1 server=$2 peers=$3 peer
+  local server=$1 peers=$2 peer
   local without_host=${server%"${server##*[/:]}"}
   for peer in ${peers//,/ }; do
-    if has_server_status "$table" "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
+    if has_server_status "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
       postpone_for_proxy "${server%%/*}" "$peer fails the health check of $(describe_route "$server")"
     fi
   done
@@ -104,8 +103,8 @@ require_healthy_peers() {
 await_idle_servers() {
   local server seconds began=$SECONDS
   for server in "$@"; do
-    seconds=$(print_drain_seconds "$server")
-    seconds=${seconds:-$default_drain_seconds}
+    find_drain_seconds "$server"
+    seconds=${REPLY:-$default_drain_seconds}
     if ! wait_until "$((began + seconds - SECONDS))" is_server_idle "$server"; then
       echo "$(describe_server "$server") still has connections from $(describe_route "$server") after $seconds s;" \
         "\`timeouts { drain = … }\` in the route sets that time"
@@ -132,31 +131,40 @@ end_draining() {
 # previous container. After a failed update, they keep their present routes.
 recheck_servers() {
   local has_failed=${1-} server
+  local -a drained
   if [[ -n $has_failed ]]; then
-    rm -rf -- "$next_routes"
+    discard_next_tables
   fi
-  for server in $(print_files "$drained_list"); do
+  read_servers "$drained_list" drained
+  for server in "${drained[@]}"; do
     if is_route_changing "$server"; then
       restore_routes "$server"
     fi
-    set_server "$server" 'state drain' 'health down' # there are no checks in the state `maint`
   done
+  # There are no checks in the state `maint`.
+  command_servers 'set server %s state drain;set server %s health down' "${drained[@]}"
 }
 
 # resume_servers SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
 resume_servers() {
   local seconds=$1 server status=0
-  for server in $(print_files "$drained_list"); do
+  local -a drained watched
+  read_servers "$drained_list" drained
+  for server in "${drained[@]}"; do
     await_server_check "$seconds" "$server" 'DOWN$' || status=1
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+    set_servers 'state ready' "$server" || true # a proxy that is not running has forgotten the state
   done
   # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
-  for server in $(print_files "$watched_list"); do
+  read_servers "$watched_list" watched
+  for server in "${watched[@]}"; do
     await_server_check "$seconds" "$server" 'DOWN|UP [0-9]' || status=1
   done
 
   remove_surge_servers
-  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes" "$drain_lease"
+  discard_next_tables
+  if [[ -e $drained_list || -e $watched_list || -e $surge_list || -e $drain_lease ]]; then
+    rm -f -- "$drained_list" "$watched_list" "$surge_list" "$drain_lease"
+  fi
   return "$status"
 }
 
@@ -173,59 +181,60 @@ await_server_check() {
 }
 
 # has_recovered SERVER PATTERN: tests whether a server passes its check now, or its status no longer matches PATTERN.
-has_recovered() { confirm_server "$1" || lacks_server_status "$@"; }
-
-# lacks_server_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then
-# unknown.
-lacks_server_status() {
-  local server=$1 pattern=$2 state
-  if ! state=$(print_server_state "$server") && is_running_now "${server%%/*}"; then
-    return 1
+# Fails if the proxy is running and does not respond, because the status is then unknown.
+has_recovered() {
+  local server=$1 pattern=$2
+  if read_backend "$server"; then
+    confirm_server "$server" || [[ ! ${server_status[$server]-} =~ $pattern ]]
+  else
+    ! is_proxy_up "${server%%/*}"
   fi
-  [[ ! $state =~ $pattern ]]
 }
 
 # Removes the temporary servers of diversion.sh, after their requests have finished.
 remove_surge_servers() {
-  local server
   local -a servers
-  mapfile -t servers < <(print_files "$surge_list")
-  for server in "${servers[@]}"; do
-    set_server "$server" 'state maint' || true
-  done
+  read_servers "$surge_list" servers
+  set_servers 'state maint' "${servers[@]}" || true
   await_idle_servers "${servers[@]}"
-  for server in "${servers[@]}"; do
-    server_commands "$server" 'del server %s' || true
-  done
+  command_servers 'del server %s' "${servers[@]}" || true
 }
 
 # --- Updates that change the port or the health check ---
 
 # use_next_route SECONDS SERVER: lets an updated server work before its proxy is reloaded with the next route.
 use_next_route() {
-  local seconds=$1 server=$2 route target check_target
-  route=$(print_next_route "$server")
-  target=$(print_route_address "$route")
+  local seconds=$1 server=$2 target check_target
+  find_server_field next "$server" address
+  target=$REPLY
   [[ -n $target ]] || return 0
-  check_target=$(print_check_address "$route")
-  if ! wait_until "$seconds" passes_route_check "${server%%/*}" "$route" "$check_target"; then
+  find_check_address "$server"
+  check_target=$REPLY
+  if ! wait_until "$seconds" passes_next_check "$server" "$check_target"; then
     echo "$(describe_server "$server") fails the new health check of $(describe_route "$server") at $check_target"
     return 1
   fi
 
   point_server "$server" "$target"
-  server_commands "$server" 'disable health %s' 'set server %s health up' # the proxy still has the previous check
+  command_servers 'disable health %s;set server %s health up' "$server" # the proxy still has the previous check
 }
 
 # restore_routes SERVER...: undoes use_next_route, for a service that returns to its previous version.
 restore_routes() {
-  local server target
+  local server status=0
   for server in "$@"; do
-    is_running_now "${server%%/*}" || continue
-    server=$(print_server_name "$(print_backend_table "$server")" "$server")
-    target=$(print_route_address "$(print_present_route "$server")")
-    if [[ -n $target ]]; then
-      point_server "$server" "$target" && server_commands "$server" 'enable health %s'
+    is_proxy_up "${server%%/*}" || continue
+    if ! read_backend "$server"; then
+      status=1
+      continue
+    fi
+    find_server_name "$server"
+    server=$REPLY
+    find_server_field present "$server" address
+    [[ -n $REPLY ]] || continue
+    if ! point_server "$server" "$REPLY" || ! command_servers 'enable health %s' "$server"; then
+      status=1
     fi
   done
+  return "$status"
 }

@@ -8,7 +8,9 @@ drain_mutex='' # the file descriptor of the lock
 # Waits until no other process changes the drained servers, such as an operation whose caller has lost its connection.
 # The lock lasts until unlock_drain, or until this process exits.
 lock_drain() {
-  mkdir -p -- "${drained_list%/*}"
+  if [[ ! -d ${drained_list%/*} ]]; then
+    mkdir -p -- "${drained_list%/*}"
+  fi
   exec {drain_mutex}>"$drained_list.lock"
   flock --wait 900 "$drain_mutex" || true
 }
@@ -58,8 +60,10 @@ detach_from_caller() {
 # containers keep serving, and a later `resume` still waits for the checks.
 expire_drain() {
   local server
-  for server in $(print_files "$drained_list"); do
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+  local -a servers
+  read_servers "$drained_list" servers
+  set_servers 'state ready' "${servers[@]}" || true # a proxy that is not running has forgotten the state
+  for server in "${servers[@]}"; do
     echo "$server" >>"$watched_list"
   done
   rm -f -- "$drained_list" "$drain_lease"

@@ -1,121 +1,140 @@
 # shellcheck shell=bash
 # HAProxy's runtime API. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
 #
-# A PROXY is the name of a container on this host. A SERVER is written as PROXY/BACKEND/HOST, or as
-# PROXY/BACKEND/TARGET:HOST for a replica or in a route with `targets`.
-import common/this_host docker/answers
+# Each request costs one process, so a caller sends its commands together. routes.sh defines PROXY and SERVER.
+import common/this_host common/untrusted docker/answers docker/processes
 
-# A line of the response to `show stat`: the header, or the names of a backend and a server, and further columns.
-readonly statistics_line='# pxname,.*|[A-Za-z0-9_.:-]+,[A-Za-z0-9_.:-]+,.*'
+socket_directory=run/haproxy # in the container; stdlib/haproxy/start.sh creates the sockets
+readonly answer_seconds=10
 readonly max_old_workers=16
 
-# haproxy_command PROXY COMMAND PATTERN [admin|master]: prints the lines of the response that match PATTERN. Each call
-# costs a `docker exec`, so COMMAND may be several commands with semicolons between them. stdlib/haproxy/start.sh
-# creates the sockets.
-haproxy_command() {
-  local proxy=$1 command=$2 pattern=$3 socket=/run/haproxy/${4:-admin}.sock
-  container_lines 10 "$pattern" exec --interactive "$proxy" socat -t 5 - "UNIX-CONNECT:$socket" <<<"$command"
+# The patterns of a line of `show stat`, which starts with the names of a backend and a server, and of a RECORD, which
+# is a line of `show servers state`.
+readonly haproxy_name='[A-Za-z0-9_.:-]+'
+readonly statistics_line="$haproxy_name,$haproxy_name,.*"
+readonly record_line="[0-9]+ $haproxy_name [0-9]+ $haproxy_name [^,]*"
+
+# The results of read_backend, by SERVER. A status is a string such as `UP`, `UP 2/3` (it has begun to fail its checks),
+# `DOWN`, `DRAIN` or `MAINT`.
+declare -gA server_status=()
+declare -gA server_record=()
+
+# ask_proxy PROXY admin|master PATTERN COMMAND...: returns the lines of the responses that match PATTERN in REPLY. A
+# command that the proxy refuses does not stop the next one. Fails if the proxy is not running, does not respond, or
+# exceeds a limit.
+ask_proxy() {
+  local proxy=$1 socket=$socket_directory/$2.sock program
+  program=${runtime_files['proxy/ask_proxy.pl']}
+  find_main_process "$proxy" || return 1
+  REPLY=$(LC_ALL=C perl -e "$program" -- "$REPLY/root" "$socket" "$answer_seconds" "$max_answer_bytes" "${@:3}")
 }
 
-# print_workers PROXY: prints the ID of the process that accepts connections, and then those of the processes that
-# reloads have replaced, which run until their last request has finished.
-print_workers() { haproxy_command "$1" 'show proc' '[0-9]{1,9} +worker.*' master | cut -d ' ' -f 1; }
+# is_proxy_up PROXY: tests whether its container is running.
+is_proxy_up() { find_main_process "$1"; }
+
+# list_workers PROXY ARRAY_NAME: fills an array with the ID of the process that accepts connections, and then those of
+# the processes that reloads have replaced, which run until their last request has finished.
+list_workers() {
+  local -n worker_ids=$2
+  worker_ids=()
+  if ask_proxy "$1" master '[0-9]{1,9} +worker.*' 'show proc' && [[ -n $REPLY ]]; then
+    mapfile -t -n "$((max_old_workers + 1))" worker_ids <<<"$REPLY"
+    worker_ids=("${worker_ids[@]%% *}")
+  fi
+}
 
 # has_one_worker PROXY: tests whether the process that a reload has replaced has exited.
-has_one_worker() { [[ $(print_workers "$1" | wc -l) == 1 ]]; }
-
-# --- Names for messages ---
-
-# describe_route PROXY/BACKEND[/...]: prints "route LABEL of proxy PROXY", with the label that the source has. It
-# reverses `topology::backend_name`.
-describe_route() {
-  local proxy label path=''
-  IFS=/ read -r proxy label _ <<<"$1"
-  label=${label//_::7e/\~}
-  label=${label//_::40/@}
-  if [[ $label == path:*:* ]]; then
-    path=:${label#path:*:}
-    label=${label%"$path"}
-    label=${label#path:}
-  elif [[ $label == port:* ]]; then
-    label=${label#port}
-  fi
-  echo "route ${label//_/*}${path//://} of proxy $proxy"
-}
-
-# describe_server SERVER: prints its host, or "SERVICE on HOST" if the route has several services or replicas.
-describe_server() {
-  local name=${1##*/}
-  local place=${name##*:}
-  if [[ $place == local ]]; then
-    place=$host
-  fi
-  if [[ $name == *:* ]]; then
-    place="${name%.*:*} on $place"
-  fi
-  echo "$place"
+has_one_worker() {
+  local -a workers
+  list_workers "$1" workers
+  ((${#workers[@]} == 1))
 }
 
 # --- Changing servers ---
 
-# server_commands SERVER COMMAND...: sends commands such as `del server %s`, in which %s stands for the server, and
-# discards the responses. A command that the proxy refuses does not stop the next one.
-server_commands() {
-  local server=$1 commands
-  printf -v commands '%s;' "${@:2}"
-  commands=${commands%;}
-  haproxy_command "${server%%/*}" "${commands//%s/"${server#*/}"}" '' >/dev/null
+# command_servers COMMANDS SERVER...: sends commands such as `del server %s` for each server, for which %s stands, and
+# discards the responses. Semicolons separate the commands. Fails if a proxy does not respond.
+command_servers() {
+  local template=$1 server proxy status=0
+  local -a commands
+  local -A proxies=()
+  for server in "${@:2}"; do
+    proxies[${server%%/*}]=yes
+  done
+  for proxy in "${!proxies[@]}"; do
+    commands=()
+    for server in "${@:2}"; do
+      if [[ $server == "$proxy"/* ]]; then
+        commands+=("${template//%s/"${server#*/}"}")
+      fi
+    done
+    ask_proxy "$proxy" admin '' "${commands[@]}" || status=1
+  done
+  return "$status"
 }
 
-# set_server SERVER SETTING...
-set_server() {
-  local -a settings=("${@:2}")
-  server_commands "$1" "${settings[@]/#/set server %s }"
-}
+# set_servers SETTING SERVER...
+set_servers() { command_servers "set server %s $1" "${@:2}"; }
 
 # point_server SERVER ADDRESS:PORT: changes the address of a server. ADDRESS may be the name of a container; nothing
 # changes if the proxy cannot resolve it.
 point_server() {
-  local server=$1 ip=${2%:*} port=${2##*:}
+  local server=$1 target=$2
+  resolve_in_proxy "${server%%/*}" "$target" || return 0
+  set_servers "addr ${REPLY/:/ port }" "$server"
+}
+
+# resolve_in_proxy PROXY ADDRESS:PORT: returns IP:PORT in REPLY. Fails if the proxy cannot resolve that name.
+resolve_in_proxy() {
+  local proxy=$1 ip=${2%:*} port=${2##*:}
   if [[ ! $ip =~ ^[0-9.]+$ ]]; then
-    read -r ip _ < <(container_lines 30 '[0-9.]{7,15}( .*)?' exec "${server%%/*}" getent ahostsv4 "$ip") || return 0
+    read -r ip _ < <(container_lines 30 '[0-9.]{7,15}( .*)?' exec "$proxy" getent ahostsv4 "$ip") || return 1
   fi
-  set_server "$server" "addr $ip port $port"
+  REPLY=$ip:$port
 }
 
 # --- The state of servers ---
 
-# print_server_records PROXY [BACKEND]: prints a line of `show servers state` for each server.
-print_server_records() { haproxy_command "$1" "show servers state${2:+ $2}" '[0-9]+ [[:print:]]*'; }
+# read_backend SERVER [COMMANDS]: sets `server_status` and `server_record` to the servers in the same backend, after
+# sending COMMANDS like command_servers. Fails if the proxy does not respond.
+read_backend() {
+  local server=$1 template=${2-} proxy backend first name status
+  IFS=/ read -r proxy backend _ <<<"$server"
+  server_status=() server_record=()
+  ask_proxy "$proxy" admin "$statistics_line|$record_line" ${template:+"${template//%s/"${server#*/}"}"} \
+    "show stat $backend 4 -1" "show servers state $backend" || return 1
 
-# print_backend_table SERVER [WORKER]: prints "SERVER SESSIONS STATUS" for each server in the same backend. STATUS is a
-# string such as `UP`, `UP 2/3` (it has begun to fail its checks), `DOWN`, `DRAIN` or `MAINT`. WORKER selects an earlier
-# process. Fails if the proxy does not respond.
-print_backend_table() {
-  local worker=${2-} proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  haproxy_command "$proxy" "${worker:+@!$worker }show stat $backend 4 -1" "$statistics_line" "${worker:+master}" |
-    awk -F , -v proxy="$proxy" -v backend="$backend" \
-      '$1 == backend { print proxy "/" $1 "/" $2, $5, ($18 == "no check" ? "UP" : $18) }'
+  while IFS=, read -r first name _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ status _; do
+    if [[ $first == "$backend" ]]; then
+      server_status["$proxy/$backend/$name"]=${status/#no check/UP}
+    elif [[ $first =~ ^[0-9]+\ "$backend"\ [0-9]+\ ([^ ]+) ]]; then
+      server_record["$proxy/$backend/${BASH_REMATCH[1]}"]=$first
+    fi
+  done <<<"$REPLY"
 }
 
-# print_server_state SERVER [WORKER]: prints "SESSIONS STATUS", or nothing if the proxy does not have that server. Fails
-# if the proxy does not respond.
-print_server_state() { print_backend_table "$@" | awk -v server="$1" '$1 == server { sub(/^[^ ]* /, ""); print }'; }
+# has_server_status SERVER WORD: tests whether the status from read_backend starts with WORD.
+has_server_status() { [[ -n ${server_status[$1]+set} && ${server_status[$1]} == "$2"* ]]; }
 
-# has_server_status TABLE SERVER WORD: tests whether the status of a server in a backend's table starts with WORD.
-has_server_status() {
-  local table=$1 wanted=$2 word=$3 server status
-  while read -r server _ status; do
-    [[ $server != "$wanted" || $status != "$word"* ]] || return 0
-  done <<<"$table"
-  return 1
-}
-
-# is_only_healthy_server TABLE SERVER: tests whether a server is up, and no other one in its backend's table is.
+# is_only_healthy_server SERVER: tests whether read_backend has found a server up, and no other one.
 is_only_healthy_server() {
-  local table=$1 server=$2
-  [[ $(awk '$3 == "UP" { print $1 }' <<<"$table") == "$server" ]]
+  local server=$1 other
+  has_server_status "$server" UP || return 1
+  for other in "${!server_status[@]}"; do
+    if [[ $other != "$server" ]] && has_server_status "$other" UP; then
+      return 1
+    fi
+  done
+}
+
+# find_server_name SERVER: returns the proxy's name for a server in REPLY, after read_backend. A private port is
+# reachable only from its own host, where its server is called `local`.
+find_server_name() {
+  local server=$1
+  REPLY=$server
+  if [[ ${server##*[/:]} == "$host" ]] && ! has_server_status "$server" ''; then
+    REPLY=${server%"$host"}local
+  fi
 }
 
 # is_server_idle SERVER: tests whether a server has no sessions, including those from before a reload. A proxy that does
@@ -123,20 +142,22 @@ is_only_healthy_server() {
 is_server_idle() {
   local server=$1 worker
   local -a workers
-  [[ $(print_server_state "$server") != [1-9]* ]] || return 1
-  mapfile -t workers < <(print_workers "${server%%/*}")
-  for worker in "${workers[@]:1:max_old_workers}"; do
-    [[ $(print_server_state "$server" "$worker") != [1-9]* ]] || return 1
+  ! has_sessions "$server" || return 1
+  list_workers "${server%%/*}" workers
+  for worker in "${workers[@]:1}"; do
+    ! has_sessions "$server" "$worker" || return 1
   done
 }
 
-# print_server_name TABLE SERVER: prints the proxy's name for a server. A private port is reachable only from its own
-# host, where its server is called `local`.
-print_server_name() {
-  local table=$1 server=$2
-  if [[ ${server##*[/:]} == "$host" ]] && ! has_server_status "$table" "$server" ''; then
-    echo "${server%"$host"}local"
-  else
-    echo "$server"
+# has_sessions SERVER [WORKER]: tests whether a server has sessions in the present process, or in an earlier one.
+has_sessions() {
+  local worker=${2-} socket=admin proxy backend name
+  IFS=/ read -r proxy backend name <<<"$1"
+  local command="show stat $backend 4 -1"
+  local busy_line="${backend//./[.]},${name//./[.]},[^,]*,[^,]*,[1-9].*" # the fifth column counts the sessions
+  if [[ -n $worker ]]; then
+    socket=master
+    command="@!$worker $command"
   fi
+  ask_proxy "$proxy" "$socket" "$busy_line" "$command" && [[ -n $REPLY ]]
 }

@@ -1,5 +1,5 @@
-# Prints each target to which the first of two route maps sends a request that the second does not send there. The lines
-# that matter are "# route PATTERN BACKEND TARGET...". backend/haproxy/route_map.cpp defines which pattern wins.
+# Prints each target to which the routes `before` send a request that the routes `after` do not send there. Each line is
+# "before|after PATTERN BACKEND TARGET...". backend/haproxy/route_map.cpp defines which pattern wins.
 
 # Returns the host pattern that the proxy tries after `host`, or "" if there is none.
 function more_general(host) {
@@ -19,23 +19,23 @@ function targets_of(map, host, path,    prefix) {
   return ""
 }
 
-$1 == "#" && $2 == "route" {
-  host = path = tolower($3)
+{
+  host = path = tolower($2)
   sub("/.*", "", host)
   sub("^[^/]*", "", path)
   hosts[host]
   paths[path]
 
   list = " "
-  for (i = 5; i <= NF; ++i) list = list $i " "
-  targets[FILENAME, host, path] = list
+  for (i = 4; i <= NF; ++i) list = list $i " "
+  targets[$1, host, path] = list
 }
 
 END {
   for (host in hosts) {
     for (path in paths) {
-      split(targets_of(ARGV[1], host, path), before, " ")
-      after = targets_of(ARGV[2], host, path)
+      split(targets_of("before", host, path), before, " ")
+      after = targets_of("after", host, path)
       for (i in before)
         if (!index(after, " " before[i] " ")) lost[before[i]]
     }

@@ -1,84 +1,198 @@
 # shellcheck shell=bash
-# Routes as the configuration files of the proxies describe them.
+# The routes of the proxies on this host, as their route tables describe them.
 #
-# A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
-# own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
-# deployment, after the service has been updated.
-import common/files common/paths proxy/drain_files
+# A PROXY is the name of a container. A SERVER is written as PROXY/BACKEND/HOST, or as PROXY/BACKEND/TARGET:HOST for a
+# replica or in a route with `targets`. A ROUTE is PROXY/BACKEND, or one of its servers.
+#
+# The present table is that of the running proxy. The next one is what the proxy receives later in the deployment, after
+# the service has been updated.
+import common/lists common/paths common/this_host proxy/drain_files proxy/route_table
 
-# locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
-locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
+readonly default_check_seconds=2 # HAProxy's `inter`
 
-# print_route_from FILE SERVER
-print_route_from() {
-  local file=$1 backend name
-  IFS=/ read -r _ backend name <<<"$2"
-  awk -v backend="$backend" -v name="$name" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && ($1 == "http-check" || $1 == "server" && $2 == name)' "$file"
+# locate_present_table PROXY|ROUTE: returns its path in REPLY.
+locate_present_table() {
+  local proxy=${1%%/*}
+  REPLY=$state_root/config/$proxy/$proxy.routes
 }
 
-# print_present_route SERVER
-print_present_route() {
-  local server=$1
-  locate_proxy_config "${server%%/*}"
-  print_route_from "$REPLY" "$server"
-}
-
-# print_next_route SERVER: prints the present route if the deployment does not change the proxy.
-print_next_route() {
-  local server=$1
-  local file=$next_routes/${server%%/*}.cfg
-  if [[ -f $file ]]; then
-    print_route_from "$file" "$server"
-  else
-    print_present_route "$server"
+# locate_next_table PROXY|ROUTE: returns its path in REPLY, or that of the present one if the proxy does not change.
+locate_next_table() {
+  local proxy=${1%%/*}
+  REPLY=$next_routes/$proxy.routes
+  if [[ ! -f $REPLY ]]; then
+    locate_present_table "$proxy"
   fi
 }
 
-# is_route_changing SERVER: tests whether the next route differs from the present one.
-is_route_changing() { [[ $(print_present_route "$1") != "$(print_next_route "$1")" ]]; }
+# keep_next_table PROXY TABLE: makes TABLE the next one until discard_next_tables, if it exists.
+keep_next_table() {
+  local proxy=$1 table=$2
+  locate_next_table "$proxy"
+  if [[ -f $table ]] && ! are_tables_equal "$table" "$REPLY"; then
+    install -d -m 0700 -- "$next_routes" || return
+    cp -- "$table" "$next_routes/$proxy.routes" || return
+    forget_route_tables
+  fi
+}
 
-# is_route_moving SERVER NEXT_MAP: tests whether its backend leads to none of the services that it has in NEXT_MAP. The
+discard_next_tables() {
+  if [[ -e $next_routes ]]; then
+    rm -rf -- "$next_routes"
+  fi
+}
+
+# find_backend ROUTE: returns the name of its backend in REPLY.
+find_backend() {
+  REPLY=${1#*/}
+  REPLY=${REPLY%%/*}
+}
+
+# find_route_field present|next ROUTE FIELD: returns a field of its row `route` in REPLY.
+find_route_field() {
+  local version=$1 route=$2 field=$3 backend
+  find_backend "$route"
+  backend=$REPLY
+  locate_table "$version" "$route"
+  find_field "$REPLY" route "$backend" "$field"
+}
+
+# find_server_field present|next SERVER FIELD: returns a field of its row `server` in REPLY.
+find_server_field() {
+  local version=$1 server=$2 field=$3
+  locate_table "$version" "$server"
+  find_field "$REPLY" server "${server#*/}" "$field"
+}
+
+# locate_table present|next PROXY|ROUTE
+locate_table() {
+  case $1 in
+    present) locate_present_table "$2" ;;
+    next) locate_next_table "$2" ;;
+  esac
+}
+
+# has_route_flag ROUTE FIELD: tests a Boolean of the present route.
+has_route_flag() {
+  find_route_field present "$1" "$2"
+  [[ -n $REPLY ]]
+}
+
+# find_check_address SERVER: returns the ADDRESS:PORT of its next health check in REPLY. That is empty if the next route
+# has no such server.
+find_check_address() {
+  local server=$1 port
+  find_server_field next "$server" check_port
+  port=$REPLY
+  find_server_field next "$server" address
+  if [[ -n $port ]]; then
+    REPLY=${REPLY%:*}:$port
+  fi
+}
+
+# find_drain_seconds SERVER: returns the `timeouts.drain` of its route in REPLY, or the empty string if that is not set.
+# If the deployment changes it, the longer time applies.
+find_drain_seconds() {
+  local server=$1 present
+  find_route_field present "$server" drain
+  present=$REPLY
+  find_route_field next "$server" drain
+  if ((${present:--1} > ${REPLY:--1})); then
+    REPLY=$present
+  fi
+}
+
+# find_check_period PROXY [BACKEND...]: returns in REPLY a number of seconds that exceeds each interval between two
+# health checks of the backends, by default of all.
+find_check_period() {
+  local table backend longest=$default_check_seconds
+  local -a backends=("${@:2}")
+  locate_present_table "$1"
+  table=$REPLY
+  if ((${#backends[@]} == 0)); then
+    list_rows "$table" route backends
+  fi
+  for backend in "${backends[@]}"; do
+    find_field "$table" route "$backend" interval
+    if ((${REPLY:-0} > longest)); then
+      longest=$REPLY
+    fi
+  done
+  REPLY=$((longest + 1))
+}
+
+# --- Comparing the present route with the next one ---
+
+# is_route_changing SERVER: tests whether the next table has another row for the server, or another health check.
+is_route_changing() {
+  local server=$1 present
+  find_server_rows present "$server"
+  present=$REPLY
+  find_server_rows next "$server"
+  [[ $REPLY != "$present" ]]
+}
+
+# find_server_rows present|next SERVER: returns the fields of its row and of its backend's check in REPLY.
+find_server_rows() {
+  local server=$2 table check
+  locate_table "$1" "$server"
+  table=$REPLY
+  find_backend "$server"
+  find_row "$table" check "$REPLY"
+  check=$REPLY
+  find_row "$table" server "${server#*/}"
+  REPLY="$REPLY; $check"
+}
+
+# is_route_moving SERVER: tests whether its backend leads to none of the services that it has in the next table. The
 # server then has the name of one of those, but belongs to another service until the proxy is reloaded.
 is_route_moving() {
-  local next_map=$2 proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  [[ -f $next_map && -f ${REPLY%.cfg}.map ]] || return 1
-  awk -v backend="$backend" "${runtime_files['proxy/moving_backend.awk']}" "${REPLY%.cfg}.map" "$next_map"
+  local server=$1 target
+  local -a present next
+  [[ -f $next_routes/${server%%/*}.routes ]] || return 1
+  list_targets present "$server" present || return 1
+  list_targets next "$server" next || return 0
+  for target in "${next[@]}"; do
+    if is_listed "$target" "${present[@]}"; then
+      return 1
+    fi
+  done
 }
 
-# is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.
-is_sticky_server() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  awk -v backend="$backend" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && $1 == "cookie" { found = 1 }
-    END { exit !found }' "$REPLY"
+# list_targets present|next ROUTE ARRAY_NAME: fills an array with the services and apps behind a route. Fails if the
+# table lacks that route.
+list_targets() {
+  local version=$1 route=$2 label
+  find_route_field "$version" "$route" label
+  label=$REPLY
+  [[ -n $label ]] || return 1
+  locate_table "$version" "$route"
+  find_field "$REPLY" pattern "$label" targets
+  IFS=, read -r -a "$3" <<<"$REPLY"
 }
 
-# print_drain_seconds SERVER: prints the `timeouts.drain` of its route, or nothing if that is not set. If the deployment
-# changes it, the longer time applies.
-print_drain_seconds() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  print_files "$REPLY" "$next_routes/$proxy.cfg" | awk -v backend="$backend" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && /^  # drain-seconds [0-9]+$/ && (longest == "" || $3 > longest) { longest = $3 }
-    END { print longest }'
+# --- Names for messages ---
+
+# describe_route ROUTE: prints "route LABEL of proxy PROXY", with the label that the source has.
+describe_route() {
+  local route=$1
+  find_route_field present "$route" label
+  if [[ -z $REPLY ]]; then
+    find_backend "$route"
+  fi
+  echo "route $REPLY of proxy ${route%%/*}"
 }
 
-# print_route_address ROUTE: prints the server's ADDRESS:PORT, or nothing if the route has no such server.
-print_route_address() { awk '$1 == "server" { print $3 }' <<<"$1"; }
-
-# print_check_address ROUTE: prints the ADDRESS:PORT of the health check. The option `port` overrides the server's port.
-print_check_address() {
-  awk '$1 == "server" {
-    for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3)
-    print $3
-  }' <<<"$1"
+# describe_server SERVER: prints its host, or "SERVICE on HOST" if the route has several services or replicas. A server
+# that is not on a host of the cluster keeps its name.
+describe_server() {
+  local server=${1%.surge} place
+  find_server_field present "$server" host
+  place=${REPLY:-${server##*/}}
+  find_server_field present "$server" private
+  if [[ -n $REPLY ]]; then
+    place=$host
+  fi
+  find_server_field present "$server" service
+  echo "${REPLY:+$REPLY on }$place"
 }

@@ -135,6 +135,7 @@ LocalProxy local_proxy(Selection& selection, const Unit& unit) {
   for (const auto secret : unit.proxy.haproxy().secrets()) result.secrets.insert(model[*secret].name);
   result.files[proxy.name + ".cfg"] = haproxy::render_config(proxy).finish("", "", false).bytes;
   result.files[proxy.name + ".map"] = haproxy::render_route_map(proxy).finish("", "", false).bytes;
+  result.files[proxy.name + ".routes"] = haproxy::render_route_table(proxy).finish("", "", false).bytes;
   return result;
 }
 

@@ -27,11 +27,17 @@ def count(host, requests, key, **options):
     return Counter(seen(host, **options)[key] for _ in range(requests))
 
 
-def edit(proxy, old, new):
-    """Replaces a string in the proxy's configuration, and reloads."""
-    text = proxy.file.read_text()
-    check(old in text, f"the configuration has no {old!r}")
-    proxy.file.write_text(text.replace(old, new))
+def replace_in(file, old, new):
+    text = file.read_text()
+    check(old in text, f"{file.name} has no {old!r}")
+    file.write_text(text.replace(old, new))
+
+
+def edit(proxy, old, new, in_table=None):
+    """Replaces a string in the proxy's configuration, and a pair of strings in its route table, and reloads."""
+    replace_in(proxy.file, old, new)
+    if in_table:
+        replace_in(proxy.file.with_suffix(".routes"), *in_table)
     check(proxy.reload() == 0, "the reload failed")
 
 
@@ -93,26 +99,26 @@ def test_balancing(proxy, marathon):
     # From here on, only the saved state can fill the slots.
     marathon.raw = b"{}"
     try:
-        edit(proxy, "weight 0", "weight 1")
+        edit(proxy, "weight 0", "weight 1", ("weight=0", "weight=1"))
         check(set(count("sticky.example.com", 6, "address", headers=cookie)) == {address}, "a reload lost the session")
         check(count("standby.example.com", 8, "server") == {"blue": 6, "green": 2}, "a reload kept the old weights")
         edit(proxy, "blue.http.task 1-8 task.invalid:9 check disabled",
-             "new.http.task 1-8 task.invalid:9 check disabled")
+             "new.http.task 1-8 task.invalid:9 check disabled", ("blue.http.task count=8\n", "new.http.task count=8\n"))
         check(len(count("sticky.example.com", 6, "address")) == 3, "a route to another app lost its servers")
     finally:
         marathon.raw = None
 
 
 def test_drain(proxy, _):
-    """Runs the operations of `herdc deploy` on a real proxy. Only the `docker exec` around them is replaced."""
+    """Runs the operations of `herdc deploy` on a real proxy. This machine takes the place of its container."""
     tree = proxy.tree.parent
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
 
     def call(command):
         subprocess.run(["bash", "-euc", f"""source {tree}/runtime/import.sh; import proxy/drain; locate_drain_files
-            docker() {{ echo running; }}
-            docker_within() {{ shift 4; "${{@/\\/run\\/haproxy/{proxy.run}}}"; }}
+            find_main_process() {{ REPLY=/proc/$$; }}
+            socket_directory={proxy.run.relative_to("/")}
             {command}"""], check=True)
 
     prefixes = [entry["prefix"] for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
@@ -159,7 +165,7 @@ def check_long_request(call, proxy):
         client.sendall(b"GET /wait?6 HTTP/1.1\r\nHost: sticky.example.com\r\nCookie: %s\r\n\r\n"
                        % first.headers["Set-Cookie"].partition(";")[0].encode())
         edit(proxy, "inter 10s", "inter 1h")
-        call(f"[[ $(print_drain_seconds {server}) == 120 ]]; drain_servers /none web1,web2 {server}")
+        call(f"find_drain_seconds {server}; ((REPLY == 120)); drain_servers /none web1,web2 {server}")
         client.setblocking(False)
         check(client.recv(12) == b"HTTP/1.1 200", "the request has failed")  # raises if it has not finished
     call("recheck_servers; resume_servers 15; confirm_routes drain sticky.example.com plain.example.com")
@@ -195,7 +201,7 @@ def test_checks(proxy, _):
     for host in expected:
         until(5, f"{host} has no servers", lambda: get(host, port=80).status == 503)
     # The saved state must not bring back the old check port or turn off TLS.
-    edit(proxy, " port 18001", "")
+    edit(proxy, " port 18001", "", (" check_port=18001", ""))
     until(15, "the new check port", lambda: up(proxy.run, "wrong.example.com") == ["web1", "web2"])
     check(seen("tls.example.com")["server"] == "web", "TLS after a reload")
     until(15, "the app's check port after a reload", lambda: "app.example.com" not in failing())

@@ -152,9 +152,9 @@ def before_reload(tree):
     result = subprocess.run(["bash", "-euo", "pipefail", "-c", f"""
         source {WORK}/tree/runtime/import.sh
         import proxy/health
-        docker() {{ echo running; }}
-        haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{edge.run}/admin.sock <<<"$2"; }}
-        require_new_servers edge {WORK}/{tree}/haproxy/edge.cfg"""], check=False, capture_output=True, text=True)
+        find_main_process() {{ REPLY=/proc/$$; }}
+        socket_directory={edge.run.relative_to("/")}
+        require_new_servers edge {WORK}/{tree}/haproxy/edge.routes"""], check=False, capture_output=True, text=True)
     return result.returncode, result.stdout + result.stderr
 
 

@@ -1,0 +1,250 @@
+// Renders the facts about a proxy's routes for the scripts, so that none has to parse its configuration.
+// runtime/proxy/route_table.sh and stdlib/haproxy read them.
+//
+// A row is "KIND KEY FIELD=VALUE...". No word contains a space, a list has commas, a Boolean is `yes`, and a
+// field that is empty or false is left out.
+//
+//   route BACKEND             A route, or a backend in the raw `sections`
+//     label                   its name in the source
+//     selects_role            it has `only`, so its other servers are down by design
+//     starts_down             a new server receives no requests before its first check
+//     sticky                  a cookie keeps each client on one server
+//     reproducible            sending the `check` gives the same result as HAProxy's own check
+//     interval                the longest time between two checks, in seconds
+//     drain                   `timeouts.drain`, in seconds
+//   pattern PATTERN           A label or an alias
+//     backend, targets        its route, and the services and apps behind that
+//   check BACKEND             Without this row or its `path`, a check only opens a connection.
+//     path, host, status      the request, and the statuses of a healthy server
+//     other                   a digest of the parts that a script cannot send or verify
+//   server BACKEND/NAME
+//     address, check_port     ADDRESS:PORT, and the port of the check if that is another one
+//     scheme                  of the check: https or h2c; the default is http
+//     host, private           the machine on which it runs, or `yes` for that of the proxy
+//     service                 the name of its service, if the route has several
+//     weight, tls             as in the configuration
+//     options                 the words that another server needs to make the same connections
+//   slots BACKEND/PREFIX      The servers PREFIX1, PREFIX2 and so on, for the tasks of an app
+//     count, check_port, weight, tls
+//   users NAME                A secret with a list of users
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/haproxy/raw_effects.h"
+#include "compiler/backend/haproxy/sections.h"
+#include "compiler/images/contexts.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::haproxy {
+namespace {
+
+using artifact::Lines;
+
+/// The `inter` of a server that sets none. Source: HAProxy's configuration manual, section 5.2.
+constexpr model::Duration default_check_interval{2000};
+
+/// A row of the table, and the origins of its values.
+class TableRow {
+ public:
+  TableRow(std::string_view kind, const std::string& key) : text_(fmt::format("{} {}", kind, key)) {}
+
+  void text(std::string_view field, const std::string& value) {
+    if (!value.empty()) text_ += fmt::format(" {}={}", field, value);
+  }
+  void number(std::string_view field, std::optional<std::int64_t> value) {
+    if (value) text(field, std::to_string(*value));
+  }
+  void flag(std::string_view field, bool value) { text(field, value ? "yes" : ""); }
+  void origins(const std::vector<Span>& spans) {
+    origins_.insert(origins_.end(), spans.begin(), spans.end());
+  }
+  void add_to(Lines& lines) const { lines.add(text_, origins_); }
+
+ private:
+  std::string text_;
+  std::vector<Span> origins_;
+};
+
+std::int64_t seconds_rounded_up(model::Duration time) {
+  return (time.milliseconds + 999) / 1000;
+}
+
+/// Returns whether the row `check` can have the request of a route's HTTP check.
+bool has_sendable_request(const Proxy& proxy, const Route& route) {
+  const auto is_graphic = [](char c) { return c > ' ' && c <= '~'; };
+  return route.check.path && !check_logs_in(proxy, route) &&
+         std::ranges::all_of(check_host(route).text, is_graphic);
+}
+
+/// Returns whether one check by a script may replace HAProxy's, which no setting may make stricter.
+bool is_check_reproducible(const Proxy& proxy, const Route& route, const RawEffects& raw) {
+  const auto has_other_protocol = [](const Target& target) {
+    return target.tls || target.check_tls || target.http2 || target.check_http2;
+  };
+  if (raw.changes_check || route.timing.rise > 1) return false;
+  if (std::ranges::any_of(route.targets, has_other_protocol)) return false;
+  return !route.check.path || (has_sendable_request(proxy, route) && route.check.expected.empty());
+}
+
+std::vector<Span> check_origins(const Proxy& proxy, const Route& route) {
+  auto spans = route.check.origins;
+  spans.insert(spans.end(), {route.check.span, check_host(route).span, route.source.check_status().span()});
+  if (check_logs_in(proxy, route)) spans.push_back(proxy.marathon_credentials->span);
+  return spans;
+}
+
+void add_route_row(Lines& lines, const Proxy& proxy, const Route& route, const RawEffects& raw) {
+  const auto source = route.source;
+  const auto interval =
+      std::max({default_check_interval, route.timing.interval, route.timing.retry, raw.longest_interval});
+  TableRow row("route", route.backend);
+  row.text("label", route.label);
+  row.flag("selects_role", bool(source.only()));
+  row.flag("starts_down", route.leader);
+  row.flag("sticky", source.sticky().is_true() || raw.sets_cookie);
+  row.flag("reproducible", is_check_reproducible(proxy, route, raw));
+  row.number("interval", seconds_rounded_up(interval));
+  const auto drain = source.timeouts().drain();
+  if (drain) row.number("drain", seconds_rounded_up(*drain));
+
+  row.origins({source.only().span(), source.sticky().span(), drain.span()});
+  row.origins(route.timing.spans);
+  row.origins(check_origins(proxy, route));
+  row.origins(raw.spans);
+  for (const auto& target : route.targets) row.origins(target.spans);
+  row.add_to(lines);
+}
+
+void add_pattern_rows(Lines& lines, const Route& route) {
+  std::vector<std::string> names;
+  std::vector<Span> origins;
+  for (const auto& target : route.targets) {
+    origins.push_back(target.span);
+    if (!target.port) continue;
+    names.push_back(target.owner.text);
+    origins.insert(origins.end(), {target.port.span(), target.owner.span});
+  }
+  for (const auto& pattern : route.patterns) {
+    TableRow row("pattern", pattern.text);
+    row.text("backend", route.backend);
+    row.text("targets", join(names, ","));
+    row.origins(origins);
+    row.origins({pattern.span});
+    row.add_to(lines);
+  }
+}
+
+void add_check_row(Lines& lines, const Proxy& proxy, const Route& route, const RawEffects& raw) {
+  const auto& check = route.check;
+  if (!check.path && raw.check_rules.empty()) return;
+  const auto host = check_host(route).text;
+  const auto status = route.source.check_status().text().value_or(check.status);
+  auto other = check.expected + raw.check_rules;
+
+  TableRow row("check", route.backend);
+  if (has_sendable_request(proxy, route)) {
+    row.text("path", *check.path);
+    row.text("host", host);
+    row.text("status", status);
+  } else if (check.path) {
+    other += join({*check.path, host, status}, " ");
+  }
+  if (!other.empty()) row.text("other", sha256(other).substr(0, 8));
+  row.origins(check_origins(proxy, route));
+  row.origins(raw.spans);
+  row.add_to(lines);
+}
+
+/// Adds the rows of a target's fixed servers. `options` has the words for their connections.
+void add_server_rows(Lines& lines, const std::string& backend, const Target& target,
+                     std::string_view options) {
+  const auto* scheme = target.check_tls ? "https" : target.check_http2 ? "h2c" : "";
+  for (const auto& server : target.servers) {
+    TableRow row("server", backend + "/" + server.name);
+    row.text("address", server.address);
+    row.number("check_port", target.check_port);
+    row.text("scheme", scheme);
+    row.text("host", server.host);
+    row.flag("private", server.is_container);
+    row.text("service", server.service);
+    row.number("weight", target.weight);
+    row.flag("tls", target.tls);
+    row.text("options", replace_all(trim(options), " ", ","));
+    row.origins(server.spans);
+    row.origins(target.spans);
+    row.add_to(lines);
+  }
+}
+
+void add_slots_row(Lines& lines, const Route& route, const Target& target) {
+  if (!target.slots) return;
+  TableRow row("slots", route.backend + "/" + target.slots->prefix);
+  row.number("count", target.slots->count);
+  row.number("check_port", check_port_option(target));
+  row.number("weight", target.weight);
+  row.flag("tls", target.tls);
+  row.origins(target.slots->spans);
+  row.origins(target.spans);
+  row.add_to(lines);
+}
+
+void add_route_rows(Lines& all, const Proxy& proxy, const Route& route) {
+  if (!route.valid) return;
+  const auto raw = effects_of(proxy, route.raw_lines);
+  Lines lines(route.span);
+  lines.add("");
+  add_route_row(lines, proxy, route, raw);
+  add_pattern_rows(lines, route);
+  add_check_row(lines, proxy, route, raw);
+  for (const auto& target : raw.servers) add_server_rows(lines, route.backend, target, "");
+  for (const auto& target : route.targets) {
+    add_server_rows(lines, route.backend, target, connection_options(route, target));
+    add_slots_row(lines, route, target);
+  }
+  auto origins = route.mode_spans;
+  origins.push_back(route.span);
+  all.append(lines, origins);
+}
+
+void add_raw_backend_rows(Lines& all, const Proxy& proxy, const RawBackend& backend) {
+  const auto raw = effects_of(proxy, backend.lines);
+  Lines lines(backend.name.span);
+  lines.add("");
+  TableRow row("route", backend.name.text);
+  row.text("label", backend.name.text);
+  row.flag("sticky", raw.sets_cookie);
+  row.number("interval", seconds_rounded_up(std::max(default_check_interval, raw.longest_interval)));
+  row.origins(raw.spans);
+  row.add_to(lines);
+  for (const auto& target : raw.servers) add_server_rows(lines, backend.name.text, target, "");
+  all.append(lines, std::array{backend.name.span});
+}
+
+void add_user_rows(Lines& lines, const Proxy& proxy) {
+  std::map<std::string, std::vector<Span>> origins;
+  for (const auto& route : proxy.routes) {
+    if (route.users) origins[route.users->text].push_back(route.users->span);
+  }
+  for (const auto& [name, span] : raw_user_lists(proxy)) origins[name].push_back(span);
+  for (const auto& [name, spans] : origins) lines.add("users " + name, spans);
+}
+
+}  // namespace
+
+Lines render_route_table(const Proxy& proxy) {
+  Lines lines(proxy.span);
+  lines.add(image::banner).add("#");
+  lines.add(
+      fmt::format("# Routes of proxy {} in cluster {}, for herdc's scripts. A row is KIND KEY FIELD=VALUE...",
+                  proxy.name, proxy.cluster),
+      {proxy.span, proxy.cluster_span});
+  add_user_rows(lines, proxy);
+  for (const auto& route : proxy.routes) add_route_rows(lines, proxy, route);
+  for (const auto& backend : raw_backends(proxy)) add_raw_backend_rows(lines, proxy, backend);
+  return lines;
+}
+
+}  // namespace herdc::haproxy
