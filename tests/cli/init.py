@@ -111,6 +111,20 @@ class Init(Case):
         usage = subprocess.check_output([self.directory / "generated/shop/core/db.sh", "--help"], text=True)
         self.assertIn("Hosts: web1\n", usage)
 
+    def test_at_most_three_hosts_have_a_proxy(self):
+        """Each proxy drains each server, so more would make a rolling update quadratic. unit/executor counts that."""
+        top = self.directory
+        for count in 3, 4, 12:
+            self.directory = top
+            hosts = [f"web{number}" for number in range(1, count + 1)]
+            self.init(f"shop{count}", "--hosts", ",".join(f"{host}=10.0.0.{host[3:]}" for host in hosts))
+            self.directory /= f"shop{count}"
+            self.inventory(f"shop{count}")
+            for service, expected in ("edge", hosts[:3]), ("web", hosts):
+                text = (self.directory / f"generated/shop{count}/ansible/cluster.d/{service}.json").read_text()
+                [entry] = (entry for entry in json.loads(text)["resources"] if entry["kind"] == "service")
+                self.assertCountEqual(entry["hosts"], expected)
+
     def test_it_overwrites_nothing(self):
         self.write("shop/cluster.herd", "mine\n")
         self.assert_code(self.init("shop"), 2)

@@ -46,6 +46,20 @@ bool needs_encryption(const Options& options, const std::vector<tools::NewHost>&
          std::ranges::any_of(hosts, topology::is_public_address, &tools::NewHost::address);
 }
 
+/// Each update of a server drains it in every proxy, so a proxy on each host would make a rolling update
+/// quadratic in hosts.
+constexpr std::size_t max_starter_proxies = 3;
+
+/// Returns the value of the proxy's `on`, with its comment.
+std::string starter_proxy_hosts(const std::vector<tools::NewHost>& hosts) {
+  if (hosts.size() == 1) return "servers";
+  const std::string comment = " # use at most three hosts: each update of a server involves every proxy";
+  if (hosts.size() <= max_starter_proxies) return "servers" + comment;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < max_starter_proxies; ++i) names.push_back(importer::to_source(hosts[i].name));
+  return "[" + join(names, ", ") + "]" + comment;
+}
+
 std::string starter_source(const Options& options, const std::vector<tools::NewHost>& hosts) {
   const auto access = hosts.size() == 1 ? "publish = false" : R"(allow_from = "cluster")";
   std::string text(embedded::starter_source.front().bytes);
@@ -54,6 +68,7 @@ std::string starter_source(const Options& options, const std::vector<tools::NewH
   text = replace_all(text, "@MACHINES@\n", importer::render(machines).text);
   text = replace_all(text, "@NAME@", importer::to_source(starter_cluster_name(options.directory)));
   text = replace_all(text, "@DB_HOST@", importer::to_source(hosts.front().name));
+  text = replace_all(text, "@PROXY_HOSTS@", starter_proxy_hosts(hosts));
   text = replace_all(text, "@ACCESS@", access);
   text = replace_all(text, "@ENCRYPTION@\n", needs_encryption(options, hosts) ? encryption_line : "");
   return tools::format_source(text);
