@@ -448,6 +448,7 @@ inspect_container() {
   find_container "$1" || return
   case ${flag[--format]-} in
     'id {{.ID}}'*) ;;
+    *Status*Pid*) echo "${db[$id.state]} ${db[$id.pid]:-0} $id" && return ;;
     *Destination*) echo "${db[$id.targets]-}" && return ;;
     '') echo "[{\"Id\":\"$id\",\"Config\":{},\"HostConfig\":{},\"NetworkSettings\":{}}]" && return ;;
     *) give_up ;;

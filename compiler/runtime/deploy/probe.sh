@@ -7,7 +7,7 @@
 import common/capture common/files common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/facts host/inventory host/isolation host/records host/space host/takeover
-import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
+import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
 import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
@@ -273,9 +273,9 @@ check_isolation() {
 
 report_proxies() {
   local file proxy
-  for file in haproxy/*.cfg; do
+  for file in haproxy/*.routes; do
     proxy=${file#*/}
-    proxy=${proxy%.cfg}
+    proxy=${proxy%.routes}
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
     report_routes "$proxy"

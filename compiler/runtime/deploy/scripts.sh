@@ -2,7 +2,7 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries deploy/forks deploy/proxy deploy/releases deploy/session docker/containers
+import common/entries deploy/forks proxy/health deploy/releases deploy/session docker/containers
 import docker/arrivals docker/flush docker/receive host/inventory host/moved_names host/ownership
 
 # run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
@@ -43,8 +43,8 @@ print_start_order() {
 update_service() {
   local release=$1 name=$2 deployed status
   admit "$name"
-  if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
-    require_new_servers "$name" "$release/haproxy/$name.cfg"
+  if [[ -f $release/haproxy/$name.routes ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
+    require_new_servers "$name" "$release/haproxy/$name.routes"
   fi
   deployed=$(readlink -- "${path_of[deployed]/<service>/$name}") || deployed=$release
   forget_moved_names "$name" "$release"
