@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The operations about proxies and drained hosts that need the caller's files or the releases. proxy/ has the others.
-import common/project deploy/releases deploy/session docker/containers host/inventory host/ownership host/records
+import common/paths deploy/session docker/containers host/inventory host/ownership host/records
 import proxy/drain proxy/moving_routes proxy/routes
 
 # drain_for_caller ARG...: runs drain_servers with the next routes that the caller has sent.
@@ -13,7 +13,7 @@ report_route_tables() {
     name=${service_of[$id]}
     locate_present_table "$name"
     [[ ${container[$id.name]} == "$name" && -f $REPLY ]] || continue
-    if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
+    if is_running_state "${container[$id.state]}" || [[ -e ${path_of[deployed]/<service>/$name} ]]; then
       report_route_table "$name" "$REPLY"
     fi
   done
@@ -24,8 +24,8 @@ mark_host() {
   if [[ $1 == serving ]]; then
     rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
   elif [[ $1 == drained ]]; then
-    claim && write_record "$deployment/drained"
+    claim && write_record "${path_of[drained_host]}"
   elif [[ ! -e $drained_marker ]]; then
-    claim && write_record "$deployment/drained" temporary
+    claim && write_record "${path_of[drained_host]}" temporary
   fi
 }

@@ -21,7 +21,7 @@ postpone_for_proxy() {
 # read_excluded_hosts PROXY ARRAY_NAME: fills an array with the drained hosts; see maintenance.sh. Fails if the proxy,
 # which can write to that file, has replaced it with something else.
 read_excluded_hosts() {
-  local storage=$state_root/data/$1 list
+  local storage=${path_of[storage]/<service>/$1} list
   local -n excluded_hosts=$2
   excluded_hosts=()
   has_entry "$storage/drained" || return 0

@@ -18,7 +18,7 @@ report_route_table() {
   local proxy=$1 table=$2 next_table=$generated_directory/haproxy/$1.routes
   local -a routes held=() changed=()
   list_routes "$table" routes
-  if [[ -s $state_root/data/$proxy/held ]]; then
+  if [[ -s ${path_of[storage]/<service>/$proxy}/held ]]; then
     mapfile -t held < <(print_held_routes "$proxy")
   fi
   if are_tables_equal "$table" "$next_table" || [[ ! -f $next_table ]]; then
@@ -107,7 +107,7 @@ print_lost_targets() {
 
 # print_held_routes PROXY: prints nothing if the proxy has replaced the file with something else.
 print_held_routes() {
-  local storage=$state_root/data/$1
+  local storage=${path_of[storage]/<service>/$1}
   [[ -s $storage/held ]] || return 0
   read_volume_file "$storage" held "$held_pattern" || true
 }
@@ -125,7 +125,7 @@ hold_routes() {
     done
   fi
   list=$({ print_held_routes "$proxy" && printf '%s\n' "${@:2}"; } | sort -u)
-  write_volume_file "$state_root/data/$proxy" held "$list"
+  write_volume_file "${path_of[storage]/<service>/$proxy}" held "$list"
 }
 
 # end_holds PROXY: resumes all held routes. The file comes last, so that the next deployment retries after a failure.
@@ -136,7 +136,7 @@ end_holds() {
       die "$failed" "proxy $proxy cannot resume its held routes"
     fi
   fi
-  write_volume_file "$state_root/data/$proxy" held '' # a reload needs the file
+  write_volume_file "${path_of[storage]/<service>/$proxy}" held '' # a reload needs the file
 }
 
 # await_reload PROXY: waits for the processes that a reload has replaced, because their connections still use the

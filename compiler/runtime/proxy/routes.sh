@@ -13,7 +13,7 @@ readonly default_check_seconds=2 # HAProxy's `inter`
 # locate_present_table PROXY|ROUTE: returns its path in REPLY.
 locate_present_table() {
   local proxy=${1%%/*}
-  REPLY=$state_root/config/$proxy/$proxy.routes
+  REPLY=${path_of[config]/<service>/$proxy}/$proxy.routes
 }
 
 # locate_next_table PROXY|ROUTE: returns its path in REPLY, or that of the present one if the proxy does not change.
