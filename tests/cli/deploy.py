@@ -8,11 +8,13 @@ import json
 import os
 import pickle
 import pty
+import re
 import shutil
 import signal
 import subprocess
 import termios
 import time
+import unittest
 from pathlib import Path
 
 from herdc import HERDC, ROOT, Case, main
@@ -61,6 +63,7 @@ match words:
         image = (BASE if "@" in parent else load(parent)).build(text, os.urandom(4).hex().encode())
         tag(image, image.id), tag(image, option("--tag"))
         open(option("--iidfile"), "w").write(image.id)
+        if "EDIT_IN_BUILD" in os.environ: open(os.environ["EDIT_IN_BUILD"], "w").write("two")
     case _: sys.exit("failed")
 """
 COMMIT = "These files changed and should be committed:\n"
@@ -666,6 +669,56 @@ class Images(Remote):
         self.assertIn("would first build 1 image: web", self.run_command("status").err)
         self.deploy()
         self.assertNotEqual(self.ids()["web"], first)
+
+    def hashed_bytes(self, name):
+        """Deploys, and returns the bytes that herdc and sha256sum have read of the files with this name."""
+        trace = self.state / "trace"
+        shell = f'strace -f -y -Y -s 0 -e trace=read,pread64 -e status=successful -o "{trace}" "$@"'
+        self.deploy(shell=shell, ASAN_OPTIONS="detect_leaks=0", XDG_CACHE_HOME=f"{self.state}/cache")
+        reads = re.findall(rf"<(?:herdc|sha256sum)> \w+\(\d+<[^>]*/{name}>.* = (\d+)$", trace.read_text(), re.MULTILINE)
+        return sum(map(int, reads))
+
+    @unittest.skipUnless(shutil.which("strace"), "strace is not installed")
+    def test_a_context_is_hashed_once(self):
+        size = 4 << 20  # the search for secrets also reads a small part
+        self.write("web/Dockerfile", "FROM debian:bookworm-20260824-slim\nUSER 1000\n")
+        self.write("web/large", "a" * size)
+        self.source("web", 'image web { dockerfile = "web/Dockerfile" }\n')
+        self.assertEqual(self.hashed_bytes("large") // size, 2)  # the new file, and the builder's copy
+
+        time.sleep(max(0, (self.directory / "web/large").stat().st_ctime + 2.1 - time.time()))
+        self.deploy(XDG_CACHE_HOME=f"{self.state}/cache")  # a newer file is not remembered
+        self.write("web/page", "new")
+        self.assertEqual(self.hashed_bytes("large") // size, 1)
+        self.assertEqual(self.built(), ["web"])
+
+        large = self.directory / "web/large"
+        before = large.stat()
+        large.write_text("b" * size)
+        os.utime(large, ns=(before.st_atime_ns, before.st_mtime_ns))
+        self.deploy(XDG_CACHE_HOME=f"{self.state}/cache")
+        self.assertEqual(self.built(), ["web"])
+
+    def test_a_context_that_changes_during_the_build_is_not_recorded(self):
+        self.write("web/Dockerfile", "FROM debian:bookworm-20260824-slim\nUSER 1000\n")
+        page = self.write("web/page", "one")
+        self.source("web", 'image web { dockerfile = "web/Dockerfile" }\n')
+        self.assertIn("No host was changed", self.deploy(code=2, EDIT_IN_BUILD=str(page)).out)
+        self.assertEqual(self.built(), ["web"])
+        self.assertFalse(self.locked().get("images"))
+
+    def test_one_export_serves_the_audit_and_the_hosts(self):
+        self.write("web/Dockerfile", "FROM debian:bookworm-20260824-slim\nUSER 1000\n")
+        self.source("web", 'image web { dockerfile = "web/Dockerfile" }\n')
+        self.run_command("build")
+        entry = (self.directory / "generated/demo/images/build.d/web.conf").read_text()
+        reference = re.search(r"'web (\S+)'", entry)[1]
+        self.answer("probe", {"kind": "service", "resource": "site", "action": "add", "needs_image": True,
+                              "missing_images": [reference]})
+        self.deploy("--wait=1", code=1)  # the host keeps reporting the service as missing
+        self.assertEqual(len(self.docker("save")), 1)
+        calls = self.calls("count_layers", "load", "pull")
+        self.assertEqual([call["operation"] for call in calls], ["count_layers", "load", "pull"])
 
     def test_renamed_cluster_keeps_its_images(self):
         self.version("1")

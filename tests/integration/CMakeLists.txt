@@ -29,6 +29,7 @@ herdc_test(integration/ansible_guard SET extended COMMAND Python3::Interpreter
            ${CMAKE_CURRENT_SOURCE_DIR}/ansible_guard.py)
 herdc_integration_test(audit SET integration SMOKE)
 herdc_integration_test(boot SET integration TIMEOUT 1800)
+herdc_integration_test(build_cache SET integration)
 herdc_integration_test(checkout SET integration)
 herdc_integration_test(compose SET integration TIMEOUT 2400)
 herdc_integration_test(contexts SET integration)

@@ -149,7 +149,7 @@ END
   deploy pull $B db
   assert_status 2
   assert_output "has another major version"
-  deploy pull $B db --allow-init-change
+  deploy pull $B db --image=registry.test/db@sha256:2 --allow-init-change
   assert_status 0
 }
 
@@ -159,7 +159,7 @@ END
   write_service db registry.test/db@sha256:2
   docker fake registry registry.test/db@sha256:2
   cp -a "$GENERATED" "$RELEASES/$B"
-  deploy pull $B web api db
+  deploy pull $B web --image=app api --image=app db
   assert_status 2
   assert_equal "$(calls 'docker pull *')" "$(printf 'docker pull --quiet registry.test/%s\n' app@sha256:1 db@sha256:2)"
   assert_report_has image registry.test/app@sha256:1 'not found'
@@ -174,5 +174,9 @@ END
   deploy count_layers L1 M2
   assert_equal "$stdout" 1
   deploy count_layers M2
+  assert_equal "$stdout" 0
+
+  write_file "$STATE/arrivals/fetch.1" 'arrival fetch.1' # a power failure has cut it off
+  deploy count_layers M1 M2
   assert_equal "$stdout" 0
 }

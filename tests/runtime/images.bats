@@ -106,6 +106,40 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   grep -qx "# $id reg/app:$tag" app.tar.sha256
 }
 
+@test "with herdc's digest, only the copy of a context is hashed, and an edit since then stops the build" {
+  local checksum
+  declare_image app "context=src ignore_digest=$empty_digest"
+  write_file "$checkout/src/main.c" old
+  checksum=$(cd "$checkout/src" && sha256sum --zero ./main.c | sha256sum)
+  export HERD_CHECKOUT_DIGESTS="webapp=$digest app=sha256:${checksum%% *}"
+  stub sha256sum '[[ $* != *main.c ]] || echo "${PWD##*/}" >>"$FAKE/hashed"; real sha256sum "$@"'
+  write_file "$checkout/src/main.c" new
+  run_script images/build.sh --project "$checkout"
+  assert_status 1
+  assert_output 'the context of image app changed during this run'
+  refute_called 'docker build *'
+
+  write_file "$checkout/src/main.c" old
+  rm "$FAKE/hashed"
+  run_script images/build.sh --project "$checkout"
+  assert_status 0
+  assert_file "$FAKE/hashed" context
+}
+
+@test "in the containerd store, the metadata of buildx saves an export" {
+  declare_image app
+  docker fake info ClientVersion 28.5.2
+  docker fake info DriverStatus '[[driver-type io.containerd.snapshotter.v1]]'
+  write_file "$FAKE/metadata" "{\"containerimage.config.digest\": \"$id_a\", \"containerimage.digest\": \"$id_b\"}"
+  docker fake image "reg/app:$tag" "id=$id_b"
+  on_docker 'buildx *' exit
+  on_docker 'build * --metadata-file *' 'echo "$(<"$FAKE/metadata")" >"${*: -2:1}"; exit'
+  on_docker 'save *' 'exit 1'
+  run_script images/build.sh
+  assert_status 0
+  assert_built "app=$id_a"
+}
+
 @test "a recorded build is fetched for the architecture of the engine" {
   docker fake info ServerArch arm64
   declare_image app 'architectures=(arm64)' "recorded[app@arm64]=$id_a,$digest,"
@@ -203,15 +237,83 @@ END
   declare_image base '' "recorded[base]=$id_b,,"
   declare_image app '' 'comes_after[app]=base'
   docker fake image "reg/base:$tag" "id=$id_b"
+  fake_cache_ledger
+  write_file "$FAKE/ledger" 'record.0123456789a 0'
+  write_file "$FAKE/records" 'ID: 0123456789a'
   stub buildah "case \$1 in
     --version) echo buildah version 1.33 ;;
-    build) echo $id_a >\"\${*: -4:1}\" ;;
+    images) cat \"\$FAKE/records\" ;;
+    build) printf '%s\n' '--> 0123456789bc' ${id_a#*:} && echo 'ID: 0123456789b' >>\"\$FAKE/records\" ;;
     push) IFS=: read -r _ file _ <<<\"\$4\" && echo reg/app:$tag id=$id_a >\"\$file\" ;;
   esac"
   run_script images/build.sh --builder=buildah
   assert_status 0
   assert_called 'buildah pull --quiet docker-archive:*/parent.tar'
+  assert_called 'buildah rmi 0123456789a'
+  grep -qx 'last.shop.app 0123456789b' "$FAKE/ledger"
   assert_built "base=$id_b" "app=$id_a"
+}
+
+# --- The build cache; integration/build_cache has a real one ---
+
+# Makes the host a server, whose ledger is a file.
+fake_cache_ledger() {
+  mkdir -p "$HERD_ROOT/var/lib/herd"
+  on_docker 'volume inspect *' 'echo "$(<"$FAKE/ledger")"; exit'
+  on_docker 'volume rm *' exit
+  on_docker 'volume create *' 'set -- "${@:3:$#-3}"; set -- "${@#--label=}"
+    printf "%s\n" "${@/=/ }" >"$FAKE/ledger"; exit'
+}
+
+# print_records ID:USES:DESCRIPTION[:RECLAIMABLE]...
+print_records() {
+  local record id uses step reclaimable
+  for record in "$@"; do
+    IFS=: read -r id uses step reclaimable <<<"$record"
+    printf '%s\n' "ID: 00000000000$id" "Reclaimable: ${reclaimable:-true}" "Usage count: $uses" \
+      "Description: ${step/file/local source for dockerfile}"
+  done
+}
+
+check_cache() { # BEFORE AFTER PRUNED_ID
+  write_file "$FAKE/ledger" 'record.00000000000a 1' 'record.00000000000b 1' 'previous.shop.app 00000000000a' \
+    'last.shop.app 00000000000b'
+  # shellcheck disable=SC2086 # the cells have several words
+  print_records $1 >"$FAKE/records" && print_records $2 >"$FAKE/after"
+  rm -f "$built"
+  run_script images/build.sh
+  assert_status 0
+  assert_equal "$(calls 'docker builder *')" "${3:+docker builder prune --all --force --filter id=^(00000000000$3)\$}"
+}
+
+@test "a server loses the records of its third last build, unless another build has used them or is running" {
+  declare_image app
+  fake_cache_ledger
+  on_docker 'system df *' 'echo "$(<"$FAKE/records")"; exit'
+  on_docker 'build *' 'echo "$(<"$FAKE/after")" >"$FAKE/records"'
+  each_row check_cache <<'END'
+    a:1:run b:1:run x:1:run | a:1:run b:1:run x:1:run c:1:file  | a
+    a:1:run b:1:run         | a:2:run b:1:run c:1:file          |
+    a:2:run b:1:run         | a:2:run b:1:run c:1:file          |
+    a:1:run                 | a:1:run c:1:file d:1:file         |
+    a:1:run x:1:run:false   | a:1:run x:1:run c:1:file          |
+END
+}
+
+@test "the legacy builder loses the images of its earlier stages" {
+  declare_image app
+  docker fake info ClientVersion 26.1.0
+  fail_docker 'buildx *'
+  fake_cache_ledger
+  write_file "$FAKE/ledger" 'record.00000000000a 0' 'previous.shop.app 00000000000a'
+  write_file "$FAKE/records" 'ID: 00000000000'{a,f}
+  on_docker 'image ls --all --format *' 'echo "$(<"$FAKE/records")"; exit'
+  on_docker 'build *' 'printf "ID: 00000000000%s\n" b c d >>"$FAKE/records"
+    printf "Step 1/1 : FROM scratch\n ---> 00000000000%s\n" b c'
+  run_script images/build.sh
+  assert_status 0
+  assert_called 'docker image rm --no-prune 00000000000a'
+  assert_equal "$(grep ^record "$FAKE/ledger" | sort | xargs)" 'record.00000000000a 0 record.00000000000b 0'
 }
 
 # --- Contexts ---

@@ -93,7 +93,7 @@ class ImagePublisher {
     request.passwords = read_passwords(logins);
 
     const platform::InterruptCounter interrupts;  // so that Ctrl-C leaves no copy of the passwords
-    if (deploy::build_images(cluster.tree, nullptr, request, [this](const auto& event) { show(event); })) {
+    if (deploy::build_images(cluster, nullptr, request, [this](const auto& event) { show(event); })) {
       return exit_success;
     }
     return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : exit_fatal;

@@ -12,6 +12,7 @@
 #include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/summary_cache.h"
 
 namespace herdc::cli {
 namespace {
@@ -311,6 +312,8 @@ int run_deploy(const Options& options, Environment& environment) {
   }
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
+  // The build contexts are compared with herd.lock after each compilation.
+  project->files = platform::with_summary_cache(std::move(project->files), project->root, environment);
   const auto signers = deploy::read_signers(*project);
   if (!signers) return report_fatal(signers.failure().message, environment);
   Remote remote(options, environment);

@@ -51,7 +51,7 @@ Optional defaults for \fBherdc check\fR.
 The generated files of a cluster.
 .TP
 .I $XDG_CACHE_HOME/herdc, ~/.cache/herdc
-The build cache. Safe to delete.
+The build cache, and the digests of the files in build contexts. Safe to delete.
 .TP
 .I $XDG_STATE_HOME/herdc, ~/.local/state/herdc
 The sources of your last deployments, for \fBherdc rollback\fR, the audits that images have passed,

@@ -66,6 +66,7 @@ std::vector<Deployment::Image> images_to_deploy(const Hosts& hosts) {
 ImageBuilds::ImageBuilds(Checkout& checkout, pin::RegistryLogins& logins, std::function<Hosts()> hosts,
                          const EventSink& emit, Environment& environment)
     : checkout_(checkout), logins_(logins), hosts_(std::move(hosts)), emit_(emit), environment_(environment) {
+  suppliers_.store = std::make_shared<ImageStore>();
   suppliers_.registry = [this](const Deployment::Image& image) {
     return logins_.export_command(image.reference, image.digest, image.architecture);
   };
@@ -129,7 +130,7 @@ Names ImageBuilds::find_lost(std::vector<Deployment::Image> images) const {
   const auto find = [&](const HostClient& host) { return host.find_images(ids); };
   for (auto& [host, answer] : on_each(hosts, suppliers_.hosts, find)) on_hosts.merge(answer.names);
 
-  ImageArchives on_this_machine(checkout_.build_directory(), hosts);
+  ImageArchives on_this_machine(checkout_.build_directory(), hosts, {.store = suppliers_.store});
   Names lost;
   for (const auto& image : images) {
     if (!on_hosts.contains(image.id) && !on_this_machine.unpack(image)) lost.insert(key_of(image));
@@ -220,7 +221,7 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
                          .host = *host,
                          .parents = parents_of(builds),
                          .suppliers = suppliers_};
-  return build_images(cluster().tree, &hosts, build, emit_);
+  return build_images(cluster(), &hosts, build, emit_);
 }
 
 bool ImageBuilds::build_outdated(const BuildRequest& request) {
@@ -238,7 +239,8 @@ bool ImageBuilds::build_outdated(const BuildRequest& request) {
   for (const std::string architecture : topology::all_architectures) {
     if (!build_for(architecture, request)) return false;
   }
-  if (!checkout_.record_builds(logins_)) return false;
+  const bool are_pulled = hosts_().scope.cluster.has_registry;
+  if (!checkout_.record_builds(logins_, are_pulled ? nullptr : suppliers_.store.get())) return false;
   for (const auto& key : keys) gate_.trust_push(cluster().model.builds.at(key));
   if (!signed_) return true;
 

@@ -265,14 +265,16 @@ bool Checkout::preview_builds() {
   return write_lock(lock, compiled().compilation.lock) && compile() && find_outdated_images();
 }
 
-bool Checkout::record_builds(pin::RegistryLogins& logins) {
+bool Checkout::record_builds(pin::RegistryLogins& logins, oci::BlobSink* copies) {
   observer_.emit(Event::phase(settings_.signers ? "Audit and sign the images"
                                                 : "Audit the images, and record them in herd.lock"));
   if (!find_outdated_images()) return false;  // a context may have changed during the build
   run_->sink.take_since(0);                   // the warnings have been printed
   auto lock = compiled().compilation.lowered.lock;
+  auto reading = settings_.images;
+  reading.copies = copies;
   const auto recorded =
-      pin::record_builds(cluster(), build_root(), *run_, lock, logins, settings_.images, environment_);
+      pin::record_builds(cluster(), build_root(), *run_, lock, logins, reading, environment_);
   if (!recorded) return fail(recorded.failure().message);
   if (run_->sink.has_errors()) {
     observer_.show_diagnostics(*run_);

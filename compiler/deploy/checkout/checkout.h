@@ -76,7 +76,8 @@ class Checkout {
   bool preview_builds();
   bool is_previewed(const std::string& key) const { return previewed_.contains(key); }
   /// Audits the images that have just been built, records them in herd.lock, and generates the files again.
-  bool record_builds(pin::RegistryLogins& logins);
+  /// Unless `copies` is null, it receives the files of the images.
+  bool record_builds(pin::RegistryLogins& logins, oci::BlobSink* copies);
 
  private:
   void run_compiler();

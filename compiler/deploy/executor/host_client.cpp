@@ -450,9 +450,13 @@ PullAnswer HostClient::pull(const DeliverImages& delivery) const {
   Names secrets;
   for (const auto* service : delivery.services) {
     const bool awaits_data = delivery.awaiting_data.contains(service->name);
-    words = concat({words,
-                    {service->name},
-                    hosts_.service_options(service->name, name()),
+    words.push_back(service->name);
+    if (delivery.references_by_service.contains(service->name)) {
+      for (const auto& reference : delivery.references_by_service.at(service->name)) {
+        words.push_back("--image=" + reference);
+      }
+    }
+    words = concat({words, hosts_.service_options(service->name, name()),
                     awaits_data ? hosts_.moving_options(name()) : Words{}});
     secrets.insert(service->secrets.begin(), service->secrets.end());
   }

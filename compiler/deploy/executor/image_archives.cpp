@@ -43,8 +43,41 @@ Status read_decompressed(const ByteStream& stream, const std::function<Status(co
 
 }  // namespace
 
-std::string ImageArchives::blob_path(const std::string& digest) const {
-  return join_path(store_.path(), member_of(digest));
+ImageStore::ImageStore() {
+  std::error_code error;
+  const auto space = fs::space(path(), error);
+  room_ = error ? 0 : space.available / 2;
+}
+
+std::string ImageStore::blob_path(const std::string& digest) const {
+  return join_path(path(), member_of(digest));
+}
+
+void ImageStore::begin() {
+  discard_copy();
+  const auto file = blob_path("copy");
+  if (platform::make_directories(parent_path(file))) copy_ = std::make_unique<std::ofstream>(file);
+}
+
+void ImageStore::append(std::string_view bytes) {
+  if (copy_ == nullptr) return;
+  if (bytes.size() <= room_ && *copy_ << bytes) {
+    room_ -= bytes.size();
+  } else {
+    discard_copy();
+  }
+}
+
+void ImageStore::commit(const std::string& digest) {
+  std::error_code ignored;
+  if (copy_ != nullptr && copy_->flush()) fs::rename(blob_path("copy"), blob_path(digest), ignored);
+  discard_copy();
+}
+
+void ImageStore::discard_copy() {
+  copy_.reset();
+  std::error_code ignored;
+  fs::remove(blob_path("copy"), ignored);
 }
 
 Status ImageArchives::store_blob(const ByteStream& contents, Additions& added) {
@@ -200,9 +233,9 @@ Result<oci::Image> ImageArchives::read(const Deployment::Image& image, std::uint
 
   // With this metadata, the store is an OCI layout of only this image.
   const std::lock_guard lock(mutex_);
-  if (auto written = write_metadata(store_.path(), image.id, *layers); !written) return written.failure();
+  if (auto written = write_metadata(store_->path(), image.id, *layers); !written) return written.failure();
   const auto open = [&](const std::string& path) {
-    return platform::open_stream(join_path(store_.path(), path));
+    return platform::open_stream(join_path(store_->path(), path));
   };
   auto images = oci::read_layout(open, unpack_allowance, oci::Detail::summary);
   if (!images) return images.failure();
@@ -211,7 +244,7 @@ Result<oci::Image> ImageArchives::read(const Deployment::Image& image, std::uint
 
 Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::size_t omitted) {
   const std::lock_guard lock(mutex_);
-  const auto directory = fmt::format("{}/{}-{}", store_.path(), image.id.substr(7), omitted);
+  const auto directory = fmt::format("{}/{}-{}", store_->path(), image.id.substr(7), omitted);
   const auto path = directory + ".tar.gz";
   if (fs::exists(path)) return path;
   const auto layers = layers_of(image.id);

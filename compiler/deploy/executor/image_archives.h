@@ -1,14 +1,42 @@
 #pragma once
 
+#include <memory>
 #include <mutex>
+#include <ostream>
 
 #include "compiler/deploy/executor/hosts.h"
 #include "compiler/formats/oci/archive.h"
 
 namespace herdc::deploy {
 
-/// The sources of an image that this machine lacks.
+/// A temporary directory with the files of images, whose names are digests that this process has computed.
+///
+/// As a `BlobSink`, it keeps what an audit reads, so that the image is not exported again for the hosts. No
+/// host may need it, so these copies take at most half of the free space, and their errors are ignored.
+class ImageStore : public oci::BlobSink {
+ public:
+  ImageStore();
+
+  const std::string& path() const { return directory_.path(); }
+  /// Returns the path of a file, which may not exist. The "sha256:" of `digest` is optional.
+  std::string blob_path(const std::string& digest) const;
+
+  void begin() override;
+  void append(std::string_view bytes) override;
+  void commit(const std::string& digest) override;
+
+ private:
+  void discard_copy();
+
+  platform::TemporaryDirectory directory_;
+  std::unique_ptr<std::ostream> copy_;  ///< null after a commit or an error
+  std::uint64_t room_ = 0;              ///< the bytes that further copies may take
+};
+
+/// The sources of an image besides the bundles and the Docker engine of this machine.
 struct ImageSuppliers {
+  /// Has the images that the command has already read. Only one `ImageArchives` at a time may use it.
+  std::shared_ptr<ImageStore> store = {};
   Names hosts = {};
   /// Returns a command that prints the archive of an image that has been pushed.
   std::function<Words(const Deployment::Image&)> registry = {};
@@ -23,7 +51,10 @@ class ImageArchives {
  public:
   /// `directory` may have bundles in images/bundle.
   ImageArchives(std::string directory, const Hosts& hosts, ImageSuppliers suppliers = {})
-      : directory_(std::move(directory)), hosts_(hosts), suppliers_(std::move(suppliers)) {}
+      : directory_(std::move(directory)),
+        hosts_(hosts),
+        suppliers_(std::move(suppliers)),
+        store_(suppliers_.store ? suppliers_.store : std::make_shared<ImageStore>()) {}
 
   /// Reads an image from its bundle, the local Docker engine, the registry or a host, unless that has been
   /// done. Accepts only files with the digests that its ID implies, so no source needs to be trusted. Returns
@@ -44,9 +75,9 @@ class ImageArchives {
   std::vector<Source> local_sources(const Deployment::Image& image) const;
   std::vector<Source> remote_sources(const Deployment::Image& image) const;
   Result<ByteStream> download(const std::string& host, const std::string& id) const;
-  std::string download_path() const { return store_.path() + "/download"; }
+  std::string download_path() const { return store_->path() + "/download"; }
 
-  std::string blob_path(const std::string& digest) const;
+  std::string blob_path(const std::string& digest) const { return store_->blob_path(digest); }
   /// What one source has put into the store.
   struct Additions {
     Words paths;
@@ -60,8 +91,8 @@ class ImageArchives {
   const std::string directory_;
   const Hosts& hosts_;
   const ImageSuppliers suppliers_;
+  const std::shared_ptr<ImageStore> store_;
   std::mutex mutex_;
-  platform::TemporaryDirectory store_;  ///< blobs/sha256/ has every file that was read, by its digest
 };
 
 }  // namespace herdc::deploy

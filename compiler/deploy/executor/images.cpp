@@ -70,6 +70,16 @@ Result<Words> write_build_environment(const Hosts* hosts, const ImageBuild& buil
   return variables;
 }
 
+/// Returns the variable that saves the script from hashing the contexts again. It still verifies each copy
+/// that it passes to a builder; see runtime/images/checkout.sh.
+std::string checkout_digests_variable(const pipeline::Cluster& cluster) {
+  Words entries;
+  for (const auto& [id, context] : cluster.images.contexts) {
+    if (context.source != nullptr) entries.push_back(cluster.model[id].name + "=" + context.checkout_digest);
+  }
+  return "HERD_CHECKOUT_DIGESTS=" + join(entries, " ");
+}
+
 Status install_docker(const Hosts& hosts, const std::string& host) {
   if (hosts.scope.take_over.contains(host)) return success();  // it has run containers, but is not ours yet
   const auto answer = HostClient(hosts, host).install_docker();
@@ -176,7 +186,7 @@ Status write_file(const std::string& path, const remote::File& file) {
   return written;
 }
 
-bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBuild& build,
+bool build_images(const pipeline::Cluster& cluster, const Hosts* hosts, const ImageBuild& build,
                   const EventSink& emit) {
   const platform::TemporaryDirectory copy, environment(platform::memory_directory());
   std::string image;  // the one that is being built
@@ -194,7 +204,7 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
     if (log.size() > shown_log_lines) log.pop_front();
   };
 
-  auto status = write_build_directory(tree, build.directory, copy.path());
+  auto status = write_build_directory(cluster.tree, build.directory, copy.path());
   if (status && !build.host.empty()) status = install_docker(*hosts, build.host);
   if (status && !build.host.empty()) status = begin_build(*hosts, build.host);
   const bool has_begun_on_host = status && !build.host.empty();
@@ -206,6 +216,7 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
     const auto result = platform::run(
         {.words = concat({{"env"},
                           *variables,
+                          {checkout_digests_variable(cluster)},
                           {"bash", copy.path() + "/images/build.sh", "--json"},
                           build.options,
                           build.host.empty() ? Words{} : Words{"--builder=docker", "--bundle"}}),
@@ -255,7 +266,12 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Deliver
 
   const HostClient client(hosts, host);
   const ImageSender sender(client, archives, emit);
-  auto pulled = client.pull(delivery);
+  // Without a registry, a pull of the project's images would only repeat the probe's report.
+  PullAnswer pulled;
+  for (const auto& reference : delivery.references) {
+    if (own.contains(reference) && !hosts.scope.cluster.has_registry) pulled.missing.try_emplace(reference);
+  }
+  if (pulled.missing.empty()) pulled = client.pull(delivery);
   // The first pass omits the layers that the host has. The second sends the rejected images in full,
   // because the containerd image store cannot reuse a layer that it has in another compression.
   for (const bool is_complete : {false, true}) {

@@ -2,6 +2,7 @@
 
 #include "compiler/deploy/executor/host_client.h"
 #include "compiler/deploy/executor/image_archives.h"
+#include "compiler/pipeline/compile.h"
 
 /// Building images, and delivering them to hosts.
 namespace herdc::deploy {
@@ -24,8 +25,8 @@ struct ImageBuild {
 
 /// Runs a build, and reports its progress. Installs Docker on its host if that has none, and saves the images
 /// from there to bundles. Returns false after an error event or an interrupt. `hosts` may be null if the
-/// build has neither a host nor parents.
-bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBuild& build,
+/// build has neither a host nor parents. Requires `image::hash_checkout`.
+bool build_images(const pipeline::Cluster& cluster, const Hosts* hosts, const ImageBuild& build,
                   const EventSink& emit);
 
 /// Exports each image that `plan` must send because there is no registry, so that a missing one stops the
@@ -33,7 +34,8 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
 bool require_sendable_images(const Plan& plan, const Hosts& hosts, ImageArchives& archives,
                              const EventSink& emit);
 
-/// Lets a host pull the images of a step, and sends the missing layers of those that it cannot pull.
+/// Lets a host pull the images of a step, and sends the missing layers of those that it cannot pull. Without
+/// a registry, it sends the project's images first.
 Answer deliver_images(const Hosts& hosts, const std::string& host, const DeliverImages& delivery,
                       ImageArchives& archives, const EventSink& emit);
 

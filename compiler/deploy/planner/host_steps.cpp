@@ -37,7 +37,7 @@ class HostPlanner {
     if (!need_images_.empty()) {
       std::vector<std::string> names;
       for (const auto* service : need_images_) names.push_back(service->name);
-      add(DeliverImages{need_images_, missing_images_, awaiting_data_}, "deliver",
+      add(DeliverImages{need_images_, missing_images_, awaiting_data_, missing_by_service_}, "deliver",
           {"for " + join(names, ", ")});
     }
     if (!files->drained.empty()) {
@@ -130,6 +130,9 @@ class HostPlanner {
     if (line->needs_image) need_images_.push_back(&service);
     if (line->needs_image && awaits_data(service, *line)) awaiting_data_.insert(name);
     missing_images_.insert(line->missing_images.begin(), line->missing_images.end());
+    // Only the host's report names third-party images.
+    const bool has_only_own_images = !service.image.empty() && !service.is_gated;
+    if (!needs_docker || has_only_own_images) missing_by_service_[name] = line->missing_images;
     const auto action = line->action;
     replaces_container_ |= !line->image.empty() &&
                            (action == Action::replace || action == Action::update || action == Action::run);
@@ -266,7 +269,8 @@ class HostPlanner {
   std::vector<std::string> in_sync_;                     ///< the healthy services that match the new release
   std::vector<const Deployment::Service*> need_images_;  ///< those whose image the host lacks
   Names awaiting_data_;
-  Names missing_images_;             ///< the references of those images
+  Names missing_images_;  ///< the references of those images
+  std::map<std::string, std::vector<std::string>> missing_by_service_;
   bool replaces_container_ = false;  ///< if so, an old image may become unused
 };
 

@@ -35,6 +35,8 @@ struct DeliverImages {
   std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
   Names references = {};                             ///< of the images that it lacks
   Names awaiting_data = {};  ///< those of `services` whose volumes are in place only after later steps
+  /// The `references` that each service needs. A service is left out if they are not all known.
+  std::map<std::string, std::vector<std::string>> references_by_service = {};
 };
 
 struct RemoveOldImages {};

@@ -36,7 +36,7 @@ std::optional<std::string> link_target(const TarEntry& link) {
 /// The files of a tar archive. `docker save` stores a repeated layer as a link to its first copy.
 class Members {
  public:
-  explicit Members(Budget& budget) : budget_(budget) {}
+  Members(Budget& budget, BlobSink* copies) : budget_(budget), copies_(copies) {}
 
   Status add(const TarEntry& entry, const ByteStream& contents) {
     using enum TarEntry::Kind;
@@ -54,7 +54,7 @@ class Members {
       return kept;
     }
     if (entry.kind != regular) return add_link(entry);
-    auto blob = read_blob(contents, budget_);
+    auto blob = read_blob(contents, budget_, copies_);
     if (!blob) return blob.failure();
     layout_paths_.insert("blobs/" + replace_all(blob->digest, ":", "/"));
     blobs_.emplace(entry.path, std::move(*blob));
@@ -99,6 +99,7 @@ class Members {
   }
 
   Budget& budget_;
+  BlobSink* copies_;
   std::map<std::string, Blob> blobs_;
   std::map<std::string, std::string> links_;
   std::set<std::string> layout_paths_;  ///< the path that each file would have in an OCI layout
@@ -108,11 +109,11 @@ class Members {
 }  // namespace
 
 Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance,
-                                        Detail detail) {
+                                        Detail detail, BlobSink* copies) {
   Budget budget(unpack_allowance, detail);
   auto peeked = peek(counted(input, budget));
   if (!peeked) return peeked.failure();
-  Members members(budget);
+  Members members(budget, copies);
   const auto read =
       read_tar(decompress(std::move(*peeked), budget), EndMarker::required,
                [&](const auto& entry, const auto& contents) { return members.add(entry, contents); });

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/formats/oci/blob_sink.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/layer_entries.h"
 #include "compiler/formats/oci/layer_files.h"
@@ -32,9 +33,10 @@ struct Image {
 ///
 /// Reads `input` once, in bounded memory, and accesses no files. The archive and its layers may be compressed
 /// with gzip or zstd; see `Budget` for `unpack_allowance`. Returns the images sorted by ID. Fails if the
-/// archive is malformed, ambiguous or has no image. A failure of `input` is returned unchanged.
+/// archive is malformed, ambiguous or has no image. A failure of `input` is returned unchanged. Unless
+/// `copies` is null, it receives the files of the archive.
 Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance,
-                                        Detail detail = Detail::summary);
+                                        Detail detail = Detail::summary, BlobSink* copies = nullptr);
 
 /// Opens the file at a relative path without `..`. A missing file is a failure with ENOENT.
 using FileOpener = std::function<Result<ByteStream>(const std::string& path)>;

@@ -66,13 +66,14 @@ Status add_entry(const TarEntry& header, const ByteStream& contents, Budget& bud
 }
 
 /// Leaves `diff_id` empty if the layer is not compressed, so that its bytes are hashed only once.
-Result<Layer> read_layer(PeekedStream input, Budget& budget) {
+Result<Layer> read_layer(PeekedStream input, Budget& budget, BlobSink* copies) {
   const bool compressed = is_compressed(input.head);
   const auto plain = decompress(std::move(input), budget);
   Sha256 hash;
   const ByteStream hashed = [&] {
     auto chunk = plain();
     if (chunk && compressed) hash.update(*chunk);
+    if (chunk && copies != nullptr) copies->append(*chunk);
     return chunk;
   };
   Layer layer;
@@ -100,9 +101,20 @@ Result<std::string> read_document(const PeekedStream& input) {
   }
 }
 
+/// Completes the copy of a blob. The bytes of a layer were appended while it was read.
+void commit_copy(const Blob& blob, BlobSink& copies) {
+  if (blob.layer) {
+    copies.commit(blob.layer->diff_id);
+  } else if (blob.document) {
+    copies.append(*blob.document);
+    copies.commit(blob.digest);
+  }
+}
+
 }  // namespace
 
-Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
+Result<Blob> read_blob(const ByteStream& contents, Budget& budget, BlobSink* copies) {
+  if (copies != nullptr) copies->begin();
   Blob blob;
   Sha256 hash;
   std::optional<Failure> failure;
@@ -119,7 +131,7 @@ Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
   if (input->head.empty()) {
     blob.layer = Layer{};
   } else if (is_compressed(input->head) || input->head.find('\0') != std::string::npos) {
-    blob.layer = read_layer(std::move(*input), budget);
+    blob.layer = read_layer(std::move(*input), budget, copies);
   } else {
     blob.document = read_document(*input);
   }
@@ -129,6 +141,7 @@ Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
   if (const auto rest = drain(hashed); !rest) return rest.failure();
   blob.digest = "sha256:" + hash.finish();
   if (blob.layer && blob.layer->diff_id.empty()) blob.layer->diff_id = blob.digest;
+  if (copies != nullptr) commit_copy(blob, *copies);
   return blob;
 }
 

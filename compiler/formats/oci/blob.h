@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "compiler/formats/oci/blob_sink.h"
 #include "compiler/formats/oci/budget.h"
 #include "compiler/formats/oci/layer_files.h"
 #include "compiler/support/base/byte_stream.h"
@@ -25,8 +26,9 @@ struct Blob {
   Result<Layer> layer = Failure{"it is not a tar archive"};
 };
 
-/// Reads `contents` to its end. Fails only if the stream fails or `budget` is exceeded.
-Result<Blob> read_blob(const ByteStream& contents, Budget& budget);
+/// Reads `contents` to its end, and copies a valid document or layer to `copies` unless that is null. Fails
+/// only if the stream fails or `budget` is exceeded.
+Result<Blob> read_blob(const ByteStream& contents, Budget& budget, BlobSink* copies = nullptr);
 
 /// Estimates the memory that `files` occupies, in bytes.
 std::size_t footprint(const LayerFiles& files);

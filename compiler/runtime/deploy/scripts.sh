@@ -3,7 +3,7 @@
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
 import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
-import docker/receive host/inventory host/moved_names host/ownership
+import docker/arrivals docker/receive host/inventory host/moved_names host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -168,47 +168,57 @@ remove_service() {
   flush_host_files
 }
 
-# pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
-# database with its OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
+# pull_for_services RELEASE [SERVICE [--image=REFERENCE...] [OPTION...]]...: fetches their images, and then repeats the
+# dry run of each database with its OPTIONs. The probe could not see the version of a missing image, and no service has
+# changed yet. The REFERENCEs are all images that the service lacks.
 pull_for_services() {
-  local release=$1 name word
-  local -a names=() words
+  local release=$1 name word databases
+  local -a scripts=() words
   shift
+  pull_once_each "$release" "$@" || return
   for word in "$@"; do
     if [[ $word != -* ]]; then
-      names+=("$word")
+      scripts+=("$release/core/$word.sh")
     fi
   done
-  pull_once_each "$release" "${names[@]}" || return
-  for name in "${names[@]}"; do
+  databases=$(grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
+
+  while (($# > 0)); do
+    name=$1 words=()
     shift
-    words=()
     while [[ ${1-} == -* ]]; do
-      words+=("$1")
+      if [[ $1 != --image=* ]]; then
+        words+=("$1")
+      fi
       shift
     done
-    if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
+    if [[ $databases == *"/core/$name.sh"* ]]; then
       run_script "$release" "core/$name.sh" --dry-run "${words[@]}" || return
     fi
   done
 }
 
-# pull_once_each RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
+# pull_once_each RELEASE [SERVICE [WORD...]]...: takes the same arguments, and fetches the images. Skips a service if it
+# has REFERENCEs, and all of them have been attempted.
 pull_once_each() {
-  local release=$1 name needed line has_new_image status=0
+  local release=$1 name has_references has_new_image status=0
   local -A is_attempted=()
-  for name in "${@:2}"; do
-    # If this fails, --pull reports why.
-    needed=$(bash "$release/core/$name.sh" --images 2>/dev/null </dev/null) || needed=''
-    has_new_image=''
-    while read -r line; do
-      if [[ -z ${is_attempted[$line]-} ]]; then
-        is_attempted[$line]=yes
-        has_new_image=yes
+  shift
+  while (($# > 0)); do
+    name=$1 has_references='' has_new_image=''
+    shift
+    while [[ ${1-} == -* ]]; do
+      if [[ $1 == --image=* ]]; then
+        has_references=yes
+        if [[ -z ${is_attempted[$1]-} ]]; then
+          is_attempted[$1]=yes
+          has_new_image=yes
+        fi
       fi
-    done <<<"${needed:-$name}"
+      shift
+    done
 
-    if [[ -n $has_new_image ]]; then
+    if [[ -z $has_references || -n $has_new_image ]]; then
       run_script "$release" "core/$name.sh" --pull || status=$?
     fi
   done
@@ -255,10 +265,20 @@ launch() {
 load_sent_image() { receive_images fetch docker load --quiet; }
 
 # count_layers DIGEST...: prints the number of these layers, from the bottom up, that an image on this host starts with.
+# An image that a power failure may have damaged does not count, because the load removes it first.
 count_layers() {
-  local chains count=$#
-  chains=$(docker image ls --all --quiet --no-trunc | sort -u |
-    xargs -r docker image inspect --format '={{join .RootFS.Layers " "}}') || true
+  local listing id chains='' count=$#
+  local -a ids=()
+  listing=$(docker image ls --all --quiet --no-trunc) || true
+  for id in $listing; do
+    if ! may_be_damaged image "$id"; then
+      ids+=("$id")
+    fi
+  done
+  if ((${#ids[@]} > 0)); then
+    chains=$(docker image inspect --format '={{join .RootFS.Layers " "}}' "${ids[@]}") || true
+  fi
+
   until ((count == 0)) || [[ $chains == *"=${*:1:count}"* ]]; do
     count=$((count - 1))
   done

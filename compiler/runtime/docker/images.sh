@@ -101,23 +101,36 @@ uses_containerd_store() { docker_setting DriverStatus && [[ $REPLY == *io.contai
 # configuration_of ENGINE_ID: prints the digest of the configuration of a local image. In the containerd store that
 # takes a whole export, so the results are kept in files.
 configuration_of() {
-  local id=$1 digest manifest file
+  local id=$1 digest manifest REPLY
   if ! uses_containerd_store; then
     echo "$id"
     return 0
   fi
 
-  file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
-  if ((EUID == 0)); then
-    file=$system_root/var/cache/herd/image-ids/${id#*:}
-  fi
-  if ! read -r digest 2>/dev/null <"$file"; then
+  configuration_file "$id"
+  if ! read -r digest 2>/dev/null <"$REPLY"; then
     manifest=$(docker save "$id" | tar -xO manifest.json) || return 1
     [[ $manifest =~ \"Config\":\"blobs/sha256/([0-9a-f]{64})\" ]] || return 1
     digest=sha256:${BASH_REMATCH[1]}
-    { mkdir -p -- "${file%/*}" && echo "$digest" >"$file"; } 2>/dev/null || true
+    remember_configuration "$id" "$digest"
   fi
   echo "$digest"
+}
+
+# remember_configuration ENGINE_ID DIGEST: stores a result for configuration_of, if it can.
+remember_configuration() {
+  local id=$1 digest=$2 REPLY
+  configuration_file "$id"
+  { mkdir -p -- "${REPLY%/*}" && echo "$digest" >"$REPLY"; } 2>/dev/null || true
+}
+
+# configuration_file ENGINE_ID: returns the path of that result in REPLY.
+configuration_file() {
+  local id=$1
+  REPLY=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
+  if ((EUID == 0)); then
+    REPLY=$system_root/var/cache/herd/image-ids/${id#*:}
+  fi
 }
 
 # find_by_configuration ID: returns in REPLY the engine's ID of an image that images/build.sh has built.

@@ -4,7 +4,7 @@ import common/messages docker/client images/catalog images/options
 
 declare -gA builder_of=()       # by the name of each image that must be built
 declare -gA builder_versions=() # the results of builder_version
-buildkit_support=''             # `present` or `absent`, once has_buildkit has run
+buildkit_support=''             # `built-in`, `plugin` or `absent`, once has_buildkit has run
 builder_blockers=()             # why the builders that were checked cannot build the selected image
 
 # is_older VERSION MINIMUM
@@ -14,12 +14,16 @@ is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }
 has_buildkit() {
   if [[ -z $buildkit_support ]]; then
     buildkit_support=absent
-    if is_older "$(docker version --format '{{.Client.Version}}')" 23 || docker buildx version &>/dev/null; then
-      buildkit_support=present
+    if is_older "$(docker version --format '{{.Client.Version}}')" 23; then
+      buildkit_support=built-in
+    elif docker buildx version &>/dev/null; then
+      buildkit_support=plugin
     fi
   fi
-  [[ $buildkit_support == present ]]
+  [[ $buildkit_support != absent ]]
 }
+
+has_buildx() { has_buildkit && [[ $buildkit_support == plugin ]]; }
 
 # builder_version docker|buildah: returns the version in REPLY. Fails if buildah is not installed.
 builder_version() {

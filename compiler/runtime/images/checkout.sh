@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Build contexts in the project's checkout. The "checkout digest" of an image covers its context and those of its
-# parents, and is empty if none of them has one. herdc computes the same digest.
+# parents, and is empty if none of them has one. herdc computes the same digest, and passes it in
+# HERD_CHECKOUT_DIGESTS, as words NAME=DIGEST.
 import common/messages images/catalog images/context_files images/options
 
 checkout_root=''                # the directory with the herd sources, once it has been found
@@ -20,7 +21,11 @@ find_checkout_digest() {
   if [[ -n $context ]]; then
     check_ignore_file
   fi
-  digest=$(digest_context '') || die "$could_not_run" "cannot read the context of image $selected_name"
+  if [[ " ${HERD_CHECKOUT_DIGESTS-}" =~ \ "$selected_name"=(sha256:[0-9a-f]{64}) ]]; then
+    digest=${BASH_REMATCH[1]}
+  else
+    digest=$(digest_context '') || die "$could_not_run" "cannot read the context of image $selected_name"
+  fi
   checkout_digests[$selected_name]=$digest
 }
 

@@ -2,14 +2,14 @@
 # Building the selected image. Whichever builder runs, the image ends up in the Docker engine.
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
-# to which the builder writes the ID of the image.
+# which receives the ID of the image.
 import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
-import images/builders images/catalog images/checkout images/options
+import images/builders images/cache images/catalog images/checkout images/engine images/options
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
 # is on an image that this script has not built.
 run_builder() {
-  local is_tag_foreign=$1 work engine_id
+  local is_tag_foreign=$1 work builder=legacy engine_id status=0
   work=$(mktemp -d) && work=$(realpath -- "$work") || return
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf -- ${work@Q}" EXIT
@@ -22,18 +22,27 @@ run_builder() {
   if [[ -n $build_network ]] && ! is_hermetic; then
     arguments+=("--network=$build_network")
   fi
-  arguments+=(--iidfile "$work/id" --file "$work/Dockerfile")
+  if [[ ${builder_of[$selected_name]} == buildah ]]; then
+    builder=buildah
+  elif has_buildkit; then
+    builder=buildkit
+  fi
+  if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
+    arguments+=(--iidfile "$work/id")
+  fi
+  arguments+=(--file "$work/Dockerfile")
 
   forget_image "$selected_reference" # the builder moves the tag
-  if [[ ${builder_of[$selected_name]} == buildah ]]; then
-    build_with_buildah "$work" "${arguments[@]}" 2>&1 | cat -v || return
-  elif has_buildkit; then
-    build_with_buildkit "$work" "${arguments[@]}" 2>&1 | cat -v || return
-  else
-    build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" 2>&1 | cat -v || return
-  fi
+  watch_build_cache "$builder"
+  case $builder in
+    buildah) build_with_buildah "$work" "${arguments[@]}" ;;
+    buildkit) build_with_buildkit "$work" "${arguments[@]}" ;;
+    legacy) build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" ;;
+  esac 2>&1 | cat -v | tee -- "$work/log" || status=$?
+  trim_build_cache "$builder" "$work/log" "$status"
+  ((status == 0)) || return "$status"
 
-  find_local_image "$(<"$work/id")" || return
+  find_built_image "$work" || return
   engine_id=$REPLY
   rm -rf -- "$work"
   if [[ -n $is_host_image ]]; then
@@ -42,8 +51,28 @@ run_builder() {
   REPLY=$engine_id
 }
 
+# find_built_image WORK: returns the engine's ID in REPLY. If buildx has reported both digests of an image in the
+# containerd store, that saves an export.
+find_built_image() {
+  local work=$1 metadata manifest
+  local digest='": *"(sha256:[0-9a-f]{64})"'
+  if [[ -s $work/metadata.json ]]; then
+    metadata=$(<"$work/metadata.json")
+    if [[ $metadata =~ \"containerimage\.digest$digest ]]; then
+      manifest=${BASH_REMATCH[1]}
+      if [[ $metadata =~ \"containerimage\.config\.digest$digest && ${BASH_REMATCH[1]} != "$manifest" ]]; then
+        remember_configuration "$manifest" "${BASH_REMATCH[1]}"
+      fi
+      if find_local_image "$manifest"; then
+        return 0
+      fi
+    fi
+  fi
+  find_local_image "$(<"$work/id")"
+}
+
 # fill_work_directory WORK: the context is copied, because the file modes of a checkout depend on the umask and would
-# become part of the image.
+# become part of the image. The copy is hashed, so that an edit in the meantime cannot end up under the wrong digest.
 fill_work_directory() {
   local work=$1 generated=$images_directory/$selected_name digest
   mkdir -m 0755 -- "$work/context" || return
@@ -64,9 +93,13 @@ fill_work_directory() {
 # build_with_buildkit WORK ARG...
 build_with_buildkit() {
   local work=$1
+  local -a arguments=("${@:2}")
   pull_private_bases "$work/Dockerfile"
+  if [[ -n $has_containerd_store ]] && has_buildx; then
+    arguments+=(--metadata-file "$work/metadata.json")
+  fi
   # An attestation would give each build another digest in the containerd image store.
-  DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "${@:2}" "$work/context"
+  DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "${arguments[@]}" "$work/context"
 }
 
 # build_with_legacy_builder WORK IS_TAG_FOREIGN ARG...
@@ -96,7 +129,7 @@ pull_private_bases() {
 # build_with_buildah WORK ARG...: buildah has an image store of its own, so the parents are copied there, and the result
 # is copied back.
 build_with_buildah() {
-  local work=$1 parent
+  local work=$1 parent id
   for parent in "${selected_parents[@]}"; do
     docker save --output "$work/parent.tar" "${reference_of[$parent]}" || return
     buildah_archive pull --quiet "docker-archive:$work/parent.tar" >/dev/null || return
@@ -104,8 +137,10 @@ build_with_buildah() {
 
   # The OCI format cannot store HEALTHCHECK and SHELL.
   with_login '' buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" \
-    "${@:2}" "$work/context" || return
-  buildah_archive push --quiet "$(<"$work/id")" "docker-archive:$work/image.tar:$selected_reference" || return
+    "${@:2}" "$work/context" | tee -- "$work/output" || return
+  id=$(tail -n 1 -- "$work/output") || return
+  echo "sha256:$id" >"$work/id" || return
+  buildah_archive push --quiet "sha256:$id" "docker-archive:$work/image.tar:$selected_reference" || return
   docker_quiet load --input "$work/image.tar"
 }
 

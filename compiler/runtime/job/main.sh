@@ -23,8 +23,7 @@ Options:
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
   --checks        With --status --json, run the checks too
-  --images        List the job's image
-  --pull          Only fetch that image
+  --pull          Only fetch the job's image
   --init-volume=[HOST:]VOLUME
                   Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
@@ -85,7 +84,7 @@ run_job_command() {
   identify_service
 
   case $mode in
-    images | pull) load_definition ;;
+    pull) load_definition ;;
     up | run | plan | status | describe | receive)
       load_desired_state "${further_args[@]}"
       describe_job
@@ -97,7 +96,6 @@ run_job_command() {
     plan) plan_job ;;
     status) show_job_status ;;
     describe) describe_job_state ;;
-    images) for_each_image echo ;;
     pull) pull_images ;;
     execute) execute ;;
     receive) receive_volume_here ;;

@@ -22,8 +22,7 @@ Options:
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
   --checks        With --status --json, run the checks too
-  --images        List the images that the service needs
-  --pull          Only fetch those images
+  --pull          Only fetch the images that the service needs
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
   --stop          Stop the container, and keep it stopped, also after a reboot
   --start         Start it again after --stop
@@ -78,14 +77,14 @@ service_main() {
 
 run_service_command() {
   local mode=${options[mode]}
-  if [[ $mode =~ ^(up|plan|images|pull|receive|test)$ ]]; then
+  if [[ $mode =~ ^(up|plan|pull|receive|test)$ ]]; then
     require_pins "$service" || exit "$failed"
   fi
   identify_service
   find_roll_digest
 
   case $mode in
-    images | pull | break_lock) load_definition ;;
+    pull | break_lock) load_definition ;;
     up | plan | status | describe | surge | receive | test) load_desired_state ;;
   esac
   case $mode in
@@ -93,7 +92,6 @@ run_service_command() {
     plan) plan_service ;;
     status) show_status ;;
     describe) describe_service ;;
-    images) for_each_image echo ;;
     pull) pull_images ;;
     surge) start_surge ;;
     end_surge) end_surge ;;

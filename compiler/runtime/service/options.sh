@@ -22,7 +22,7 @@
 import common/lists common/messages common/report common/this_host
 
 declare -gA options=(
-  # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave,
+  # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
   # break_lock, receive and test.
   [mode]=up
   [wait]=60 # in seconds
@@ -95,7 +95,7 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --status | --print | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
     --end-surge) select_mode end_surge "$1" ;;
     --exec) select_mode execute "$1" ;;
     --break-lock) select_mode break_lock "$1" ;;

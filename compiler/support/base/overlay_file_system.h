@@ -41,6 +41,10 @@ class OverlayFileSystem : public FileSystem {
   }
   Result<std::string> read_link(const std::string& path) const override { return files_->read_link(path); }
   std::string location() const override { return files_->location(); }
+  Result<std::string> summary(const std::string& path, std::string_view kind,
+                              const Summarize& summarize) const override {
+    return contents.contains(path) ? summarize() : files_->summary(path, kind, summarize);
+  }
 
   std::map<std::string, std::string> contents;  ///< by path
 

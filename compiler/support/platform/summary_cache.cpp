@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <filesystem>
+#include <map>
 
 #include "compiler/support/base/hash.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/repository.h"
 #include "compiler/support/platform/state_directory.h"
 
 namespace herdc::platform {
@@ -13,6 +17,38 @@ namespace {
 
 constexpr std::uint64_t max_summary_cache_bytes = 256u << 20;
 constexpr std::chrono::seconds coarsest_timestamp(2);  // that of FAT
+
+/// A working tree that remembers its summaries. The overlay stays empty.
+class SummarizedTree : public OverlayFileSystem {
+ public:
+  /// `top` is the root of the repository that contains `files`, and `name` identifies the stored summaries.
+  SummarizedTree(std::unique_ptr<FileSystem> files, DiskFileSystem top, const std::string& name,
+                 const Environment& environment)
+      : OverlayFileSystem(std::move(files)), top_(std::move(top)), stored_(name, environment) {}
+
+  Result<std::string> summary(const std::string& path, std::string_view kind,
+                              const Summarize& summarize) const override {
+    const auto file = top_.entry(normalize_path(join_path(location(), path)));
+    if (file.kind != FileKind::regular) return summarize();
+    auto& known = of_this_run_[{std::string(kind), path}];
+    if (known.file == file) return known.text;
+
+    auto text = stored_.get(path, file, kind, summarize);
+    if (text) known = {file, *text};
+    return text;
+  }
+
+ private:
+  struct Known {
+    Entry file;
+    std::string text;
+  };
+
+  const DiskFileSystem top_;
+  mutable SummaryCache stored_;
+  /// By kind and path. It also has the files that were written too recently for `stored_`.
+  mutable std::map<std::pair<std::string, std::string>, Known> of_this_run_;
+};
 
 }  // namespace
 
@@ -59,6 +95,17 @@ Result<std::string> SummaryCache::get(const std::string& path, const Entry& file
     has_new_summary_ = true;
   }
   return text;
+}
+
+std::unique_ptr<FileSystem> with_summary_cache(std::unique_ptr<FileSystem> files,
+                                               const std::string& directory, const Environment& environment) {
+  std::error_code error;
+  const auto root = std::filesystem::canonical(directory, error).string();
+  if (error) return files;
+  auto top = DiskFileSystem::open(find_top(root).value_or(root));
+  if (!top) return files;
+  // With the same name, this cache and that of git's index would evict each other's entries.
+  return std::make_unique<SummarizedTree>(std::move(files), std::move(*top), root + "/.", environment);
 }
 
 }  // namespace herdc::platform

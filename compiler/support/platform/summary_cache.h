@@ -37,4 +37,9 @@ class SummaryCache {
   bool has_new_summary_ = false;
 };
 
+/// Wraps `files`, the result of `open_working_tree(directory)`, so that `summary` reads a file only if it has
+/// changed since this run or an earlier one has read it.
+std::unique_ptr<FileSystem> with_summary_cache(std::unique_ptr<FileSystem> files,
+                                               const std::string& directory, const Environment& environment);
+
 }  // namespace herdc::platform

@@ -44,7 +44,8 @@ Images read_tracked(Result<ByteStream> stream, const ReadSettings& settings,
                     platform::Environment& environment) {
   ReadProgress progress(settings, environment);
   const auto tracked = progress.track(std::move(stream));
-  return tracked ? oci::read_archive(*tracked, settings.max_unpacked, settings.detail) : tracked.failure();
+  if (!tracked) return tracked.failure();
+  return oci::read_archive(*tracked, settings.max_unpacked, settings.detail, settings.copies);
 }
 
 /// Runs `docker WORDS OPERANDS`, and returns the lines of its output.

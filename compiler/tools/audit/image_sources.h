@@ -15,6 +15,7 @@ struct ReadSettings {
   std::uint64_t max_unpacked;  ///< the limit for the decompressed size of an archive, in bytes
   bool quiet = false;          ///< shows no progress
   oci::Detail detail = oci::Detail::summary;
+  oci::BlobSink* copies = nullptr;  ///< if set, receives the files of each archive
 };
 
 using Images = Result<std::vector<oci::Image>>;
