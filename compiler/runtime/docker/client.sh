@@ -40,7 +40,7 @@ require_docker() {
   local output
   [[ -z $docker_has_responded ]] || return 0
   require_docker_client
-  output=$(docker_version) || die_without_docker "$output"
+  output=$(docker_version) || die_without_docker "${output#$'\n'}" # the template prints an empty line
   docker_has_responded=yes
 }
 
