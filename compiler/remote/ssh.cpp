@@ -303,11 +303,8 @@ Attempt SshTransport::run_in_session(const backend::Deployment::Host& host, cons
 
 Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
                               bool sends_password) {
-  settings_.on_wait(host.name, true);
-  auto result = command.shared ? run_in_session(host, command, sends_password)
-                               : run_alone(host, command, sends_password);
-  settings_.on_wait(host.name, false);
-  return result;
+  if (command.shared) return run_in_session(host, command, sends_password);
+  return run_alone(host, command, sends_password);
 }
 
 Attempt SshTransport::attempt_with_retries(const backend::Deployment::Host& host, const Command& command,

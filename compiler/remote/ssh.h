@@ -18,8 +18,6 @@ inline constexpr const char* unreachable_prefix = "unreachable: ";
 struct SshSettings {
   std::vector<std::string> options = {};  ///< for ssh; they take precedence over herdc's and the source's
   std::optional<std::string> sudo_password = {};
-  /// Called before and after each command, possibly from several threads at once.
-  std::function<void(const std::string& host, bool is_waiting)> on_wait = [](const auto&, bool) {};
 };
 
 /// Runs commands through the system's OpenSSH, with the user's configuration, or directly if the host is this

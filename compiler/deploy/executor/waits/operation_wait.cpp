@@ -51,6 +51,7 @@ const std::map<std::string_view, std::string_view> operation_activities = {
     {"begin_build", "preparing the build"},
     {"end_build", "writing the built images to the disk"},
     {"find_images", "looking for images"},
+    {"collect_images", "removing old images"},
 
     {"update", "updating {2}"},
     {"revert", "rolling back {2}"},
@@ -122,7 +123,6 @@ std::string describe_service_script(std::string_view service, const Words& words
 std::string describe_script(std::string_view path, const Words& words) {
   constexpr std::string_view services = "core/", extension = ".sh";
   if (path == backend::retirement_script) return "retiring the host";
-  if (path == "images/gc.sh") return "removing old images";
   if (path.starts_with(services)) {
     const auto name = path.substr(services.size(), path.size() - services.size() - extension.size());
     return describe_service_script(name, words);
@@ -150,7 +150,9 @@ std::string describe_host_command(const Hosts& hosts, const remote::Command& com
   if (takes_lock && command.words.front() == "probe") activity = "taking the lock, and " + activity;
 
   std::uint64_t bytes = 0;
-  for (const auto& [path, file] : command.files) bytes += file.bytes.size();
+  for (const auto& [path, file] : command.files) {
+    if (!path.starts_with("tree/runtime/")) bytes += file.bytes.size();  // the session has those
+  }
   if (bytes >= large_files_bytes) activity += fmt::format(", with {} of files", format_size(bytes));
   return activity;
 }
