@@ -191,7 +191,7 @@ class FakeCluster : public remote::Transport {
     } else if (operation == "run" && arguments.at(1).starts_with("core/")) {
       return run_service_script(call);
     } else {
-      expect(call.has("images/gc.sh"), "an unknown operation");
+      expect(operation == "collect_images", "an unknown operation");
     }
     return {0};
   }
