@@ -111,7 +111,7 @@ requester=$started
 for version in 2 3; do # the second update replaces a container that was promoted
   change cluster.herd "\"r$((version - 1))\"" "\"r$version\""
   : >"$calls"
-  deploy --only routed
+  deploy
   assert_calls "the update" 1 '(container )?create'
   assert_calls "the update" 1 '(container )?start'
   assert_equal "the page" "r$version" "$(at_switch curl -s "http://$network.100/")"
