@@ -81,7 +81,8 @@ for name in plain http shell; do
   : >"$calls"
   expect 0 ops100 "core/$name.sh"
   made=$(count '.*')
-  ((made <= 16)) || fail "the replacement of $name has made $made calls: $(cut -c -100 "$calls")"
+  ((made - $(count exec) <= 16)) || fail "the replacement of $name has made $made calls: $(cut -c -100 "$calls")"
+  (($(count exec) <= 1)) || fail "the health check of $name has run more than once"
   assert_calls "the replacement" 1 '(container )?create'
   assert_equal "the page" v2 "$(on ops100 docker exec "$name" cat /www/index.html)"
   report "a replacement of $name makes $made calls"

@@ -63,6 +63,12 @@
   roles:
     - { role: herd, herd_phase: update, when: not ansible_check_mode }
 
+- name: Judge the result
+  hosts: herd_hosts
+  gather_facts: false
+  roles:
+    - { role: herd, herd_phase: judge, when: not ansible_check_mode }
+
 - name: Finish the deployment
   hosts: herd_hosts
   gather_facts: false

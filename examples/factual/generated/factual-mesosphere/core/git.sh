@@ -4,7 +4,7 @@
 # Manages service git of cluster factual-mesosphere. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -38,7 +38,7 @@ definition() {
     --env=REPOSITORY=git@git.example.com:ops/cluster.git
     --env=SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/git,target=/etc/hosts'
-    registry.example.com:5000/nginx-git:2f70bd490b812715c0ddd63792e6282b
+    registry.example.com:5000/nginx-git:3dd9710906758b5ccd32e0947104f099
   )
   host_names=(
     ops100:10.0.0.100

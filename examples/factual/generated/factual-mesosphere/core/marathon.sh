@@ -4,7 +4,7 @@
 # Manages service marathon of cluster factual-mesosphere. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -39,7 +39,7 @@ definition() {
     --env=MARATHON_MESOS_USER=root
     --env=MARATHON_TASK_LAUNCH_TIMEOUT=300000
     --env=MARATHON_ZK='zk://ops100:2181,ops110:2181,ops120:2181/marathon'
-    --health-interval=10s
+    --health-interval=60s
     --health-timeout=5s
     --health-start-period=120s
     --health-retries=3
@@ -73,7 +73,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
+gate_image=registry.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'

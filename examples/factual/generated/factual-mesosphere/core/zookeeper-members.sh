@@ -4,7 +4,7 @@
 # Manages the members of ensemble zookeeper in cluster factual-mesosphere. Run it on one of them. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/members
 
 service=zookeeper

@@ -4,7 +4,7 @@
 # Manages service zookeeper of cluster factual-mesosphere. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=1024
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
+    registry.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
   )
   host_names=(
     ops100:10.0.0.100
@@ -63,7 +63,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
+gate_image=registry.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

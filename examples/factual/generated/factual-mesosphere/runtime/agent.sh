@@ -99,8 +99,9 @@ log_failed_step() { log_error "step failed: $step. Fix the error above and $run_
 # Exits unless this is the only run that changes the agent. Descriptor 9 holds the lock.
 lock_agent() {
   ((EUID == 0)) || abort "$could_not_run" "run this script as root"
+  require_known_layout
   mkdir -p "$run_root"
-  exec 9>"$run_root/$program.lock"
+  exec 9>"${path_of[agent_lock]/<agent>/$program}"
   flock -n 9 || abort "$could_not_run" "another run is in progress"
 }
 
@@ -192,7 +193,7 @@ add_runtime_file agent/private_files.sh <<'END_OF_RUNTIME_FILE'
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 import agent/log agent/values common/files common/logins common/messages common/paths common/this_host
 
-readonly private=$state_root/agent
+readonly private=${path_of[agent]}
 own_files=(secrets env-secrets environment docker) # those of the agent itself, which are rolled back together
 declare -gA private_sources=()                     # the file to copy, by path below $private
 declare -gA private_texts=()                       # the contents of the other files, by path below $private

@@ -255,7 +255,7 @@ engine_connect() {
 # keep_password SECRET: stores the password that a deployment has delivered, or removes it if SECRET is `-`.
 # `herdc status` and `herdc run` send no secrets, and no container on this host has this one.
 keep_password() {
-  local secret=$1 copies=$state_root/env-secrets/${scheduler:?}
+  local secret=$1 copies=${path_of['env-secrets']/<service>/${scheduler:?}}
   [[ $mode == launch && -n ${HERD_RELEASE-} ]] || return 0
   if [[ -n ${HERD_SECRETS-} && -f $HERD_SECRETS/$secret ]]; then
     (umask 077 && mkdir -p "$copies" && cp -- "$HERD_SECRETS/$secret" "$copies/")
@@ -283,7 +283,7 @@ set_masters() { masters=$1; }
 
 engine_health() {
   load live chronos/health.jq
-  if [[ $mode == status ]]; then
+  if is_read_only; then # a deployment without changes is judged by its dry run
     examine_run
   fi
 }

@@ -26,6 +26,7 @@ run_apt() {
   errors=$(mktemp) || return
   while :; do
     status=0
+    show_activity "running apt-$*"
     # A daemon that a package starts must not inherit descriptor 9, the lock of the script.
     DEBIAN_FRONTEND=noninteractive "apt-$1" "${@:2}" 2>"$errors" 9>&- || status=$?
     ((status != 0 && SECONDS - start < max_apt_wait_seconds)) || break
@@ -33,6 +34,7 @@ run_apt() {
     log_waiting "for another package manager, for up to $((max_apt_wait_seconds / 60)) minutes: ${reason#E: }"
     sleep 5
   done
+  end_activity
   cat -- "$errors" >&2
   rm -f -- "$errors"
   return "$status"
@@ -203,19 +205,33 @@ print_captured() {
 # descriptor 9, the lock of a deployment step.
 without_descriptors() { "$@" </dev/null 9>&- {report_fd}>&-; }
 
+# keep_status COMMAND...: runs a command without `set -e`, and returns its status in REPLY. Unlike a condition, this
+# lets a script that runs in a subshell use `set -e` again.
+keep_status() {
+  local -
+  set +e
+  "$@"
+  REPLY=$?
+}
+
+# with_output_in PREFIX COMMAND...
+with_output_in() { without_descriptors "${@:2}" >"$1.reports" 2>"$1.log"; }
+
 # collect COMMAND...: runs a command with its output in files, so that it finishes even if the connection is lost. Sets
 # `captured_reports` and `captured_log`, and returns the command's status.
 collect() {
-  local prefix=$capture_directory/output status=0
-  without_descriptors "$@" >"$prefix.reports" 2>"$prefix.log" || status=$?
+  local prefix=$capture_directory/output status
+  keep_status with_output_in "$prefix" "$@"
+  status=$REPLY
   read_captured "$prefix"
   return "$status"
 }
 
 # capture COMMAND...: runs a command like `collect`, and prints its reports and its log.
 capture() {
-  local status=0
-  collect "$@" || status=$?
+  local status
+  keep_status collect "$@"
+  status=$REPLY
   print_captured
   return "$status"
 }
@@ -287,6 +303,25 @@ find_cluster_blocks() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== common/download_progress.pl =====================================================================================
+add_runtime_file common/download_progress.pl <<'END_OF_RUNTIME_FILE'
+# Prints "herd:bytes SIZE" with the total size of the files in its arguments, once a second and at the end of its input.
+use strict;
+use warnings;
+
+$| = 1;
+my $is_open = 1;
+while ($is_open) {
+  vec(my $readable = '', fileno STDIN, 1) = 1;
+  if (select($readable, undef, undef, 1) > 0) {
+    $is_open = sysread STDIN, my $ignored, 65536;
+  }
+  my $bytes = 0;
+  $bytes += -s $_ || 0 for @ARGV;
+  print "herd:bytes $bytes\n";
+}
+END_OF_RUNTIME_FILE
+
 # ==== common/entries.sh ===============================================================================================
 add_runtime_file common/entries.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -298,13 +333,15 @@ declare -gA comes_after=() # set by the files: the names of the entries that eac
 # source_entries DIRECTORY: sources the files of a directory below the generated one. The manifest decides which, if it
 # is there, because a copy that was updated without deleting anything still has the entries that were removed.
 source_entries() {
-  local directory=$1 manifest=$generated_directory/herd.manifest.json file
+  local directory=$1 manifest=$generated_directory/herd.manifest.json always_listed='"runtime/import.sh"' listing file
   local -a files=()
   if [[ -e $manifest ]]; then
-    grep -qF '"runtime/import.sh"' "$manifest" || die "$could_not_run" "$manifest is damaged"
+    listing=$(exec grep -o -e "$always_listed" -e "\"$directory/[^\"]*\"" "$manifest") || listing=''
+    [[ $listing == *"$always_listed"* ]] || die "$could_not_run" "$manifest is damaged"
     while read -r file; do
+      [[ $file != "$always_listed" ]] || continue
       files+=("$generated_directory/${file//\"/}")
-    done < <(grep -o "\"$directory/[^\"]*\"" "$manifest")
+    done <<<"$listing"
   else
     for file in "$generated_directory/$directory"/*.conf; do
       [[ -e $file ]] || continue
@@ -329,7 +366,8 @@ sort_entries() {
   local -a pending blocked ready
   local text entry name
   ((${#sorted[@]} > 0)) || return 0
-  text=$(printf '%s\n' "${sorted[@]}" | sort -k1,1V) || die "$could_not_run" "cannot sort the $1"
+  printf -v text '%s\n' "${sorted[@]}"
+  text=$(exec sort -k1,1V <<<"${text%$'\n'}") || die "$could_not_run" "cannot sort the $1"
   mapfile -t pending <<<"$text"
   for entry in "${pending[@]}"; do
     is_pending[${entry%% *}]=yes
@@ -379,14 +417,13 @@ has_contents() {
 replace_file() {
   local file=$1 permissions=$2
   local directory=${file%/*}
-  local temporary=$directory/.herd-new.$$
+  local temporary=$directory/.herd-new.$BASHPID
   if [[ ! -d $directory ]]; then
     install -d -m 0755 -- "$directory" || return
   fi
   remove_abandoned_files "$directory"
 
-  if (umask 077 && "${@:3}" >"$temporary") &&
-    chmod "$permissions" "$temporary" &&
+  if (umask 077 && "${@:3}" >"$temporary" && exec chmod "$permissions" "$temporary") &&
     sync -- "$temporary" &&
     mv -T -- "$temporary" "$file"; then
     sync -- "$directory"
@@ -416,17 +453,25 @@ write_durably() {
 # are padded to the old size and written at once, so a reader never finds the file empty.
 overwrite() {
   local file=$1 text=$2$'\n' size
-  size=$(stat --format=%s -- "$file" 2>/dev/null) || size=0
+  local -a write=(dd "of=$file" bs=16M iflag=fullblock 'conv=notrunc,fsync' status=none)
+  if [[ ! -e $file ]]; then
+    "${write[@]}" <<<"$2"
+    return "$?"
+  fi
+  size=$(exec stat --format=%s -- "$file" 2>/dev/null) || size=0
   size=$((size > 16 << 20 ? 0 : size)) # the container may have made it huge
-  printf '%-*s' "$size" "$text" | dd of="$file" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
-    truncate --size="${#text}" -- "$file"
+  printf '%-*s' "$size" "$text" | "${write[@]}" && truncate --size="${#text}" -- "$file"
 }
 
 # rename_entry FROM TO: works like `mv -T` on one file system. Rust's mv takes a link to a directory for that directory.
 rename_entry() { perl -e 'rename $ARGV[0], $ARGV[1] or die "cannot replace $ARGV[1]: $!\n"' -- "$1" "$2"; }
 
 # replace_link TARGET LINK: creates or changes a symbolic link atomically.
-replace_link() { ln -sfn -- "$1" "$2.herd-new" && rename_entry "$2.herd-new" "$2"; }
+replace_link() {
+  perl -e 'my ($target, $link) = @ARGV;
+    unlink "$link.herd-new";
+    symlink($target, "$link.herd-new") && rename("$link.herd-new", $link) or die "cannot replace $link: $!\n"' -- "$@"
+}
 
 # print_files FILE...: prints those of the files that exist.
 print_files() { cat -- "$@" 2>/dev/null || true; }
@@ -471,6 +516,157 @@ flush_trees() {
     sync -- "${paths[@]}" || die "$failed" "cannot write $* to the disk"
   fi
 }
+END_OF_RUNTIME_FILE
+
+# ==== common/layout.txt ===============================================================================================
+add_runtime_file common/layout.txt <<'END_OF_RUNTIME_FILE'
+# The files that herdc keeps on a host. common/paths.sh, the compiler, the bats harness and the page
+# docs/reference/host-files.md all read this table.
+#
+# To add a file, add the row NAME LIFETIME PATH DESCRIPTION, use ${path_of[NAME]}, and update that page with
+# `HERDC_UPDATE=1 tests/architecture/host_files.py`. In a PATH:
+#
+#   <deployment>, <service>   stand for those names, and any other <word> for a name that the file's module chooses
+#   {a,b} at the end          lists files that belong together; `path_of` has only the part before it
+#   / at the end              includes everything in the directory; otherwise, its contents need rows of their own
+#
+# The lifetimes are these; host/lifetimes.sh implements the first three.
+#
+#   service      Deleted when the last container of the service has left the host.
+#   deployment   Deleted when the host is retired.
+#   agent        Deleted when the host is retired, if it is an agent of that deployment.
+#   data         Kept after a removal and a retirement, because it is data or protects data.
+#   host         Shared by the deployments of the host.
+#   system       Configures another program, so deleting it does not undo its effect.
+#   boot         Lost when the host reboots.
+#   temporary    Exists only during a step, or after one was interrupted.
+#   lock         Lost when the host reboots. A process that holds several locks takes them in the order of their rows.
+#
+# Containers mount some of these files, so never move one. Raise `layout_version` in common/paths.sh if an earlier
+# runtime would misread a file, or damage one.
+
+version            data        /var/lib/herd/layout                                     The version of this layout.
+
+# Ownership; see host/records.sh
+records            data        /var/lib/herd/owners/<deployment>                        The records of a deployment.
+history            data        /var/lib/herd/owners/<deployment>/history                The name, host name and identity of the owner. A take-over appends a line.
+claim              service     /var/lib/herd/owners/<deployment>/services/<service>     The claim on a service, with the IDs of its containers.
+agent_claim        agent       /var/lib/herd/owners/<deployment>/services/agent:        Exists if the host is an agent of the deployment.
+kept_stopped       service     /var/lib/herd/owners/<deployment>/kept-stopped/<service> Exists while a service must stay stopped.
+completed          service     /var/lib/herd/owners/<deployment>/completed/<service>    The container of a service that has completed, and when it ended.
+volumes            data        /var/lib/herd/owners/<deployment>/volumes/<service>      The directories and Docker volumes that a service has written to.
+anonymous_volumes  data        /var/lib/herd/owners/<deployment>/anonymous/<service>    The anonymous volumes of a service.
+contents           data        /var/lib/herd/owners/<deployment>/contents/              A sample of the files in each volume.
+volume_states      data        /var/lib/herd/owners/<deployment>/states                 The volumes whose data is moving, or has moved.
+drained_host       data        /var/lib/herd/owners/<deployment>/drained                Exists while the host is drained, which its scheduler remembers after a retirement.
+adopted            deployment  /var/lib/herd/owners/<deployment>/adopted/               The earlier state of each container that is being adopted.
+replaced           deployment  /var/lib/herd/owners/<deployment>/replaced               The containers that adoptions have replaced.
+shut_down          deployment  /var/lib/herd/owners/<deployment>/stopped                The containers that a shutdown has stopped, until the next boot has started them.
+former_images      deployment  /var/lib/herd/owners/<deployment>/former-images          The images of removed services, which `gc.sh` may delete.
+record             deployment  /var/lib/herd/owners/<deployment>/record                 The deployment record.
+revision           deployment  /var/lib/herd/owners/<deployment>/revision               The checkout of the last deployment.
+builds             deployment  /var/lib/herd/owners/<deployment>/builds                 The signed builds.
+commands           deployment  /var/lib/herd/owners/<deployment>/commands/              The history of herdc's commands, and their sources.
+
+# Releases; see deploy/releases.sh
+tree               deployment  /var/lib/herd/tree/<deployment>                          A link to the current release, which is switched atomically.
+releases           deployment  /var/lib/herd/releases/<deployment>                      The releases of a deployment.
+release            deployment  /var/lib/herd/releases/<deployment>/<id>/                A release: one version of the files that the host needs.
+new_release        temporary   /var/lib/herd/releases/<deployment>/new/                 A release that is being installed.
+previous_release   deployment  /var/lib/herd/releases/<deployment>/previous             A link to the previous release.
+deployed           service     /var/lib/herd/releases/<deployment>/services/<service>   A link to the release that last deployed a service.
+former_release     service     /var/lib/herd/releases/<deployment>/former/<service>     A link to the release of the version before that.
+unverified         service     /var/lib/herd/releases/<deployment>/unverified-<service> The checks that a run of the playbook has made fail.
+launched           deployment  /var/lib/herd/releases/<deployment>/launched-<scheduler> Exists once a launcher has succeeded for that scheduler.
+
+# Services and jobs
+config             service     /var/lib/herd/config/<service>{,.next,.prev,.aside,.surge}/       The copies of the configuration files that a container mounts.
+secrets            service     /var/lib/herd/secrets/<service>{,.next,.prev,.aside,.surge}/      The copies of the secrets that it mounts.
+env-secrets        service     /var/lib/herd/env-secrets/<service>{,.next,.prev,.aside,.surge}/  The copies of the secrets in its environment variables.
+state              service     /var/lib/herd/state/<service>{,.staged}                  Salted digests of those copies.
+images             service     /var/lib/herd/state/<service>.images                     The IDs of the images that a service has run.
+updated_limits     service     /var/lib/herd/state/<service>.updated                    The limits that were applied in place.
+moved_names        service     /var/lib/herd/state/<service>.moved                      The new addresses of the services that have moved since this one was deployed, which override its script.
+adoption           service     /var/lib/herd/state/<service>.adoption                   Exists while the adoption of a container is unfinished.
+names              service     /var/lib/herd/hosts/<service>                            The `/etc/hosts` of a service.
+mounted_names      service     /var/lib/herd/mounted-hosts/<service>                    The copy of it that the container mounts.
+roll               service     /var/lib/herd/roll/<service>                             The state of a rolling update.
+jobs               data        /var/lib/herd/jobs/<service>{,/succeeded}                The definitions of a job that have succeeded.
+job_state          service     /var/lib/herd/jobs/<service>/{definition,last,last-success,interrupted}  Its deployed definition and its last results.
+logs               deployment  /var/lib/herd/logs/<deployment>/                         The [logs of removed containers](scripts.md#kept-logs), in a directory for each service.
+
+# Volumes
+storage            data        /var/lib/herd/data/<service>/                            The volumes of proxies, boot servers and components. A retirement deletes only the certificates of a proxy.
+proxy_lists        service     /var/lib/herd/data/<service>/{drained,held}              The drained hosts of a proxy, and the routes that it holds.
+known_volumes      data        /var/lib/herd/volumes/<service>                          The data directories that this host has seen.
+disk_markers       data        /var/lib/herd/volumes/.disks/                            The markers of the disks that are mounted at a data directory.
+guards             data        /var/lib/herd/volumes/.guards/                           The directories that have ever had a guard.
+unowned_volumes    data        /var/lib/herd/volumes/.unowned                           The volumes that still need their owner.
+volume_marker      data        <directory>/.<volume>.herd-volume                        The owner of the data directory next to it.
+disk_label         data        <directory>/.herd-volume{,.<key>}                        The copy of a disk's marker, and the guards that detect a missing disk.
+set_aside          data        <directory>/<volume>.before-restore.<id>/                The files that a restore has set aside, next to the volume or in `/var/lib/herd`.
+
+# The host
+arrivals           host        /var/lib/herd/arrivals/                                  For each pull, load or build that is [not on the disk yet](scripts.md#power-failures), the images and layers that preceded it.
+image_ids          host        /var/cache/herd/image-ids/                               A cache of the digests of images, for the containerd image store.
+held_packages      host        /var/lib/herd/held-packages                              The packages that `prepare.sh` has held.
+agent              agent       /var/lib/herd/agent/                                     The secrets of a Mesos agent and of its apps, or the secrets and configuration of a Nomad client.
+nomad              host        /var/lib/herd/nomad/                                     The binaries of Nomad.
+os                 host        /etc/herd/os                                             The image that the network installer has installed.
+first_boot         host        /var/lib/herd/first-boot/                                The files of the first deployment after that.
+first_boot_script  host        /usr/local/lib/herd/                                     The script that runs that deployment.
+incoming           temporary   /var/lib/herd/incoming.<token>/                          The images that the playbook is sending.
+reinstall          temporary   /var/tmp/herd-reinstall/                                 The image for a reinstallation, and the files that the new system keeps.
+new_file           temporary   <directory>/.herd-new.<pid>                              A file that is about to replace another.
+replacement        temporary   <directory>/<file>.herd-{new,old}/                       The same, and the backup of a replaced file.
+
+# The configuration of other programs
+firewall           system      /etc/herd/firewall/                                      The firewall rules, and the script that loads them.
+tunnel             system      /etc/herd/wireguard/                                     The keys, peers and routes of the tunnel.
+units              system      /etc/systemd/system/herd-<unit>/                         The units for the boot, the shutdown, the tunnel, the reports and scheduled jobs.
+enabled_units      system      /etc/systemd/system/<target>.wants/herd-<unit>           The links that enable them.
+drop_ins           system      /etc/systemd/system/<unit>.d/{herd,herd-firewall,host}.conf  What must run before Docker or an agent starts, and the host's name for the boot unit.
+disk_order         boot        /run/systemd/system/<unit>.d/disks.conf                  Makes a shutdown stop the containers before it unmounts their disks.
+hosts_file         system      /etc/hosts                                               Has a block with the hosts of each deployment.
+daemon_json        system      /etc/docker/daemon.json                                  Enables live restore, and limits the logs.
+defaults           system      /etc/default/<program>                                   The options of the kernel, and the environment of a Mesos agent.
+mesos_versions     system      /etc/herd/mesos-<role>/                                  The versions of a Mesos agent's configuration, to which `/etc/mesos-slave` and `/etc/mesos/zk` link.
+mesos_prepare      system      /etc/herd/prepare-mesos-agent                            Runs before ClusterD's agent starts.
+apt_source         system      /etc/apt/<directory>/herd-<program>                      The source and the pin of its package.
+
+# In memory
+drained_servers    deployment  /run/herd/<deployment>.drained{,.watched,.surge,.next}/  How a deployment has changed the proxies, so that the next one can undo that after an interruption.
+drain_lease        boot        /run/herd/<deployment>.drained.lease                     Exists while a process waits to enable the drained servers.
+frozen_volumes     boot        /run/herd/<deployment>.frozen                            The volumes whose last changes are being copied.
+rebooting          boot        /run/herd/<deployment>.rebooting                         Exists from the request of a reboot until that has happened.
+booted             boot        /run/herd/<deployment>.booted                            The services that need no retry during this boot.
+test_alert         boot        /run/herd/<deployment>.test-alert                        The request for a test alert.
+report_results     boot        /run/herd/<deployment>.report-results                    The metrics of the last probe for the alerts.
+report_reuses      boot        /run/herd/<deployment>.report-reuses                     How often they have been published again, and a digest of the host's state.
+reports            boot        /run/herd-reports/<deployment>/                          The last report for the [alerts](alerts.md), which every user can read.
+present_arrivals   boot        /run/herd/arrivals/                                      The pulls, loads and builds that have started since the boot.
+loaded_firewall    boot        /run/herd/firewall.loaded                                The rules as they were last loaded.
+tunnel_routes      boot        /run/herd/tunnel.routes                                  The routes of the tunnel as they were last applied.
+tunnel_state       boot        /run/herd/tunnel.state                                   The state of the tunnel after that.
+unlimited_logs     boot        /run/herd/unbounded                                      The PID of a dockerd that runs without the limits for logs.
+rsync_config       boot        /run/herd/rsyncd.conf                                    The configuration for sending a volume.
+jail               boot        /run/herd/jail/                                          The root directory of the process that receives one.
+shared_files       boot        /run/herd-shared.tar.gz                                  The host script and its runtime, which herdc sends only if they are missing or differ. Only root can read it, and each session verifies its digest.
+deploy_work        temporary   /run/herd-deploy.<id>/                                   The files of a session of herdc, and the secrets of its running operations.
+playbook_work      temporary   /run/herd-ansible.<id>/                                  Those of one run of the playbook.
+report_work        temporary   /run/herd/report.<id>/                                   Those of one report for the alerts.
+
+# Locks, in the order in which they are taken. Those of services and jobs keep the deployment's first name.
+deployment_lock    lock        /run/herd/<deployment>.deployment                        The deployment lock, which names its holder and spans connections.
+operation_lock     lock        /run/herd/<deployment>.deployment.busy                   One operation of a deployment.
+drain_lock         lock        /run/herd/<deployment>.drained.lock                      Changes of the drained servers.
+agent_lock         lock        /run/herd/<agent>.lock                                   The provisioning of an agent.
+hosts_lock         lock        /run/herd/hosts.lock                                     The update of `/etc/hosts` at boot.
+service_lock       lock        /run/herd/<deployment>-<service>.lock                    Changes of one service.
+job_lock           lock        /run/herd/<deployment>-<service>.running                 A run of a job.
+arrivals_lock      lock        /run/herd/arrivals.lock                                  The removal of damaged images after a power failure.
+network_lock       lock        /run/herd/network.lock                                   Changes of Docker's networks and of the firewall.
+records_lock       lock        /run/herd/owners.lock                                    Changes of the ownership records.
 END_OF_RUNTIME_FILE
 
 # ==== common/lists.sh =================================================================================================
@@ -599,10 +795,22 @@ print_line() {
 # log WORD...: prints a progress message.
 log() { print_line "${log_prefix:+$log_prefix: }$*"; }
 
-# log_waiting WORD...: prints "waiting WORD..." on the standard error, or on HERD_PROGRESS if that is a pipe. herdc
-# shows such a line at once, and the rest of a log only after the script has ended.
+# show_activity WORD...: tells herdc what this script is doing, through the pipe HERD_PROGRESS. herdc shows that if the
+# operation is slow, and the log only after the script has ended. This starts no process.
+show_activity() {
+  if [[ -p ${HERD_PROGRESS-} ]]; then
+    print_line "herd:activity $*" 2>/dev/null >>"$HERD_PROGRESS" || true # the connection may have been lost
+  fi
+}
+
+# Makes herdc show its own description of the operation again.
+end_activity() { show_activity ''; }
+
+# log_waiting WORD...: shows "waiting WORD..." as the activity, or prints it on the standard error without herdc.
 log_waiting() {
-  if [[ ! -p ${HERD_PROGRESS-} ]] || ! print_line "waiting $*" >>"$HERD_PROGRESS"; then
+  if [[ -p ${HERD_PROGRESS-} ]]; then
+    show_activity "waiting $*"
+  else
     print_line "waiting $*" >&2
   fi
 }
@@ -680,7 +888,15 @@ END_OF_RUNTIME_FILE
 # ==== common/paths.sh =================================================================================================
 add_runtime_file common/paths.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Where herdc keeps its files on a host. docs/reference/scripts.md lists them.
+# Where herdc keeps its files on a host. layout.txt is the table of those files, and this module looks them up:
+#
+#   ${path_of[record]}                      a file of this deployment, or of the whole host
+#   ${path_of[images]/<service>/$name}      a file of a service
+#   ${path_of[images]%/*}                   the directory that has those files
+#   ${layout[record]/<deployment>/$other}   a file of another deployment
+import common/messages
+
+readonly layout_version=1
 
 # A prefix of all paths of the host. Only the unit tests set it, so that they can run without root.
 readonly system_root=${HERD_ROOT-}
@@ -689,15 +905,123 @@ readonly state_root=$system_root/var/lib/herd
 readonly run_root=$system_root/run/herd # locks, and whatever must not survive a reboot
 readonly unit_directory=$system_root/etc/systemd/system
 readonly system_hosts_file=$system_root/etc/hosts
-readonly mounted_names_root=$state_root/mounted-hosts # see host/names.sh
+readonly dockerd_pid_file=$system_root/run/docker.pid # dockerd writes it when it starts
+
+# The table, by the names of its rows.
+declare -gA layout=()      # the path up to its list in braces, if it has one
+declare -gA path_of=()     # the same, with the name of this deployment once use_deployment has been called
+declare -gA endings_of=()  # that list, without its braces
+declare -gA lifetime_of=() # the second column
+deployment_rows=()         # the names of the rows whose path has <deployment>
+
+# Sets the variables above. Every script does this, so it splits words: `read` would make a system call for each byte.
+load_layout() {
+  local - IFS=$'\n' name path row
+  local -a rows fields
+  set -o noglob
+  # shellcheck disable=SC2206 # the words are split on purpose
+  rows=(${runtime_files['common/layout.txt']})
+  IFS=' '
+  for row in "${rows[@]}"; do
+    [[ $row != '#'* ]] || continue
+    # shellcheck disable=SC2206
+    fields=($row)
+    name=${fields[0]} path=$system_root${fields[2]%/}
+    if [[ $path == *'}' ]]; then
+      endings_of[$name]=${path#*'{'}
+      endings_of[$name]=${endings_of[$name]%'}'}
+      path=${path%'{'*}
+    fi
+    if [[ $path == *'<deployment>'* ]]; then
+      deployment_rows+=("$name")
+    fi
+    lifetime_of[$name]=${fields[1]} layout[$name]=$path path_of[$name]=$path
+  done
+}
+
+# use_deployment DEPLOYMENT: makes `path_of` refer to the files of a deployment.
+use_deployment() {
+  local name
+  for name in "${deployment_rows[@]}"; do
+    path_of[$name]=${layout[$name]/<deployment>/$1}
+  done
+}
+
+# relocate_records DIRECTORY: replaces /var/lib/herd/owners in all paths.
+relocate_records() {
+  local name previous=${layout[records]%/*}
+  for name in "${deployment_rows[@]}"; do
+    layout[$name]=${layout[$name]/#"$previous"/"$1"}
+    path_of[$name]=${path_of[$name]/#"$previous"/"$1"}
+  done
+}
+
+# list_files ARRAY_NAME ROW [DEPLOYMENT [SERVICE]]: fills an array with the existing files of a row. Without a
+# DEPLOYMENT or a SERVICE, those of all are listed.
+list_files() {
+  local -n listed_files=$1
+  local IFS='' glob=${layout[$2]/<deployment>/${3:-*}} remaining=${endings_of[$2]-}, match
+  glob=${glob/<service>/${4:-*}}
+  while [[ $glob =~ \<[a-z]+\> ]]; do
+    glob=${glob/"${BASH_REMATCH[0]}"/*}
+  done
+
+  listed_files=()
+  while [[ -n $remaining ]]; do
+    for match in $glob${remaining%%,*}; do
+      if [[ -e $match || -L $match ]]; then
+        listed_files+=("$match")
+      fi
+    done
+    remaining=${remaining#*,}
+  done
+}
+
+# Exits if a later version of herdc has changed the layout. A host without a version has the first one.
+require_known_layout() {
+  local version=''
+  if [[ -r ${path_of[version]} ]]; then
+    read -r version <"${path_of[version]}" || true
+  fi
+  if [[ ! ${version:=1} =~ ^[1-9][0-9]{0,8}$ ]] || ((version > layout_version)); then
+    die "$could_not_run" "the files on this host have the layout ${version@Q}, according to ${path_of[version]}, but" \
+      "this version of herdc supports only $layout_version; nothing was changed. Upgrade herdc"
+  fi
+}
+
+# Records the version of the layout on a host that has none yet. Fails if it cannot be written.
+record_layout_version() {
+  [[ ! -s ${path_of[version]} ]] || return 0
+  (umask 022 && echo "$layout_version" >"${path_of[version]}")
+}
 
 has_systemd() { [[ -d $system_root/run/systemd/system ]]; }
 
-# make_state_directory NAME: creates a directory in `state_root` that only root can enter.
-make_state_directory() {
-  [[ ! -d $state_root/$1 ]] || return 0
-  install -d -m 0755 -- "$state_root" && install -d -m 0700 -- "$state_root/$1"
+# make_directory PATH: works like `mkdir -p`, but starts no process if the directory exists.
+make_directory() {
+  if [[ ! -d $1 ]]; then
+    mkdir -p -- "$1"
+  fi
 }
+
+# make_state_directory ROW: creates the directory in `state_root` that has the files of a row. Only root can enter it.
+make_state_directory() {
+  local below=${path_of[$1]#"$state_root"/}
+  local directory=$state_root/${below%%/*}
+  [[ ! -d $directory ]] || return 0
+  install -d -m 0755 -- "$state_root" && make_private_directory "$directory"
+}
+
+# make_private_directory DIRECTORY: creates a directory that only root can enter, unless it exists.
+make_private_directory() {
+  [[ ! -d $1 ]] || return 0
+  install -d -m 0700 -- "$1"
+}
+
+load_layout
+if [[ -n ${HERD_OWNERS-} ]]; then # see use_records in host/records.sh
+  relocate_records "$HERD_OWNERS"
+fi
 END_OF_RUNTIME_FILE
 
 # ==== common/pins.sh ==================================================================================================
@@ -722,7 +1046,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file common/project.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The name and the identity of the deployment.
-import common/messages
+import common/messages common/paths
 
 cluster=''    # the name of the cluster
 deployment='' # the name of the generated directory: CLUSTER or CLUSTER-ENVIRONMENT
@@ -739,8 +1063,10 @@ source_generated() {
 # Sets the variables above and the logins from project.conf.
 load_project() { source_generated project.conf; }
 
-# set_project DEPLOYMENT IDENTITY
+# set_project DEPLOYMENT IDENTITY: also selects its files, and exits if the host has a newer layout.
 set_project() {
+  require_known_layout
+  use_deployment "$1"
   deployment=$1
   identity=$2
   cluster=${identity%%:*}

@@ -8,7 +8,7 @@
 add_runtime_file deploy/alerts.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that run the command of the cluster's alerts. docs/reference/alerts.md describes its protocol.
-import common/messages common/paths common/project deploy/scripts docker/answers docker/client docker/containers
+import common/messages common/paths deploy/scripts docker/answers docker/client docker/containers
 
 # run_notifier SECONDS SERVICE COMMAND...: runs the command in the container of a service, and prints its output as the
 # log. Exits with status 3 if that is not running.
@@ -24,7 +24,7 @@ run_notifier() {
 # test_alerts SECONDS SERVICE COMMAND...: has the reports of this host include a test alert, until the command has seen
 # its message.
 test_alerts() {
-  local seconds=$1 marker=$run_root/$deployment.test-alert
+  local seconds=$1 marker=${path_of[test_alert]}
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -f -- ${marker@Q}" EXIT
   mkdir -p -- "$run_root"
@@ -416,7 +416,7 @@ add_runtime_file deploy/builds.sh <<'END_OF_RUNTIME_FILE'
 # verifies both, so the operations that read them do not ask who owns the host.
 #
 # /var/lib/herd/owners/DEPLOYMENT/builds has one signed build on each line, the last one to be deployed at the end.
-import common/files common/messages common/project common/report deploy/session docker/client docker/images
+import common/files common/messages common/paths common/report deploy/session docker/client docker/images
 import docker/arrivals docker/receive host/ownership host/records
 
 readonly kept_builds=1000
@@ -425,13 +425,17 @@ readonly kept_builds=1000
 store_builds() {
   local older lines
   [[ -s $work/builds ]] && owns || return 0
-  older=$(print_files "$owners/$deployment/builds" | grep -vxFf "$work/builds") || true
+  older=$(print_files "${path_of[builds]}" | grep -vxFf "$work/builds") || true
   lines=$(printf '%s\n' ${older:+"$older"} "$(<"$work/builds")" | tail -n "$kept_builds")
-  (update_record "$deployment/builds" "$lines")
+  (update_record "${path_of[builds]}" "$lines")
 }
 
 # Prints the builds of all deployments, so that a take-over finds those of the former name.
-print_signed_builds() { print_files "$owners"/*/builds >&"$report_fd"; }
+print_signed_builds() {
+  local -a files
+  list_files files builds
+  print_files /dev/null "${files[@]}" >&"$report_fd"
+}
 
 # find_images ID...: prints the IDs of the images that this host has.
 find_images() {
@@ -465,605 +469,6 @@ begin_build() {
 end_build() { end_arrival "build.for-$token"; }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/changed_backends.awk =====================================================================================
-add_runtime_file deploy/changed_backends.awk <<'END_OF_RUNTIME_FILE'
-# Prints each backend of the second configuration whose servers or health check differ from those in the first one.
-
-FNR == 1 { ++file }
-
-/^[a-z]/ { backend = ($1 == "backend" ? $2 : "") }
-
-backend != "" && ($1 == "server" || $1 == "http-check") {
-  if (file == 1) before[backend] = before[backend] $0
-  else after[backend] = after[backend] $0
-}
-
-END {
-  for (backend in after)
-    if (after[backend] != before[backend]) print backend
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/check_interval.awk =======================================================================================
-add_runtime_file deploy/check_interval.awk <<'END_OF_RUNTIME_FILE'
-# Prints a whole number of seconds that exceeds every interval between two health checks in a proxy's configuration.
-# Source of the units: HAProxy's configuration manual, section 2.5.
-
-BEGIN {
-  longest = 2 # HAProxy's default
-  seconds_in[""] = seconds_in["ms"] = 0.001
-  seconds_in["s"] = 1
-  seconds_in["m"] = 60
-  seconds_in["h"] = 3600
-}
-
-{
-  for (i = 1; i < NF; ++i) {
-    if ($i != "inter") continue
-    unit = $(i + 1)
-    sub(/^[0-9]+/, "", unit)
-    interval = $(i + 1) * seconds_in[unit]
-    if (interval > longest) longest = interval
-  }
-}
-
-END { print int(longest) + 1 }
-END_OF_RUNTIME_FILE
-
-# ==== deploy/checks.sh ================================================================================================
-add_runtime_file deploy/checks.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Sending the health checks of routes from the container of a proxy. HAProxy has no command that starts a check, so its
-# next result can be a whole `interval` away, and it knows only the checks of its running configuration.
-#
-# A CHECK is the line "NAME ADDRESS:PORT", which only opens a connection, or
-# "NAME ADDRESS:PORT SCHEME PATH HOST_HEADER STATUSES". SCHEME is http, https or h2c.
-import deploy/haproxy_api deploy/routes docker/answers
-
-# passes_checks PROXY CHECK...: tests whether all of the checks succeed.
-passes_checks() {
-  local proxy=$1 script answer check statuses index=0
-  local -a codes
-  script=${runtime_files['deploy/send_checks.sh']}
-  answer=$(printf '%s\n' "${@:2}" | container_lines 20 '[0-9]{3}' exec --interactive "$proxy" /bin/sh -c "$script") ||
-    return 1
-  mapfile -t codes <<<"$answer"
-  [[ -n $answer ]] && ((${#codes[@]} == $# - 1)) || return 1
-
-  for check in "${@:2}"; do
-    read -r _ _ _ _ _ statuses <<<"$check"
-    is_expected_status "${codes[index++]}" "${statuses:-200}" || return 1
-  done
-}
-
-# is_expected_status CODE STATUSES: tests whether an HTTP status is in a list such as `200-299,404`.
-is_expected_status() {
-  local code=$1 statuses=$2 range
-  for range in ${statuses//,/ }; do
-    if ((10#${range%-*} <= 10#$code && 10#$code <= 10#${range#*-})); then
-      return 0
-    fi
-  done
-  return 1
-}
-
-# passes_route_check PROXY ROUTE ADDRESS:PORT: sends the check of a route that the proxy may not have loaded yet.
-passes_route_check() {
-  local proxy=$1 route=$2 target=$3 scheme=http request
-  request=$(awk "${runtime_files['deploy/http_check.awk']}" <<<"$route")
-  if [[ $route == *' check-ssl'* ]]; then
-    scheme=https
-  elif [[ $route == *' check-proto h2'* ]]; then
-    scheme=h2c
-  fi
-  passes_checks "$proxy" "next $target${request:+ $scheme $request}"
-}
-
-# --- In place of HAProxy's next check ---
-
-# print_checks PROXY up|down [BACKEND]: prints the CHECK that HAProxy will send to each server in that state, with
-# BACKEND/SERVER as its name. Omits those that cannot be reproduced; see server_checks.awk.
-print_checks() {
-  local proxy=$1 state=$2 backend=${3-}
-  locate_proxy_config "$proxy"
-  print_server_records "$proxy" "$backend" |
-    awk -v state="$state" "${runtime_files['deploy/server_checks.awk']}" "$REPLY" -
-}
-
-# confirm_server SERVER: marks a server that is down as up if it passes its check. Fails otherwise.
-confirm_server() {
-  local server=$1 proxy backend check
-  IFS=/ read -r proxy backend _ <<<"$server"
-  check=$(print_checks "$proxy" down "$backend" | awk -v name="${server#*/}" '$1 == name && !seen++')
-  [[ -n $check ]] && passes_checks "$proxy" "$check" && set_server "$server" 'health up'
-}
-
-# confirm_routes PROXY BACKEND...: tests whether each backend has a server that is up, and still passes its check.
-confirm_routes() {
-  local proxy=$1
-  local -a checks
-  mapfile -t checks < <(print_checks "$proxy" up | awk -F / -v backends=" ${*:2} " \
-    'index(backends, " " $1 " ") && !seen[$1]++')
-  ((${#checks[@]} == $# - 1)) && passes_checks "$proxy" "${checks[@]}"
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/connections.sh ===========================================================================================
-add_runtime_file deploy/connections.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Trying TCP connections from this host.
-import common/report
-
-# print_listening ADDRESS:PORT...: prints those that accept a connection. Tries 32 at once.
-print_listening() {
-  # shellcheck disable=SC2016 # the inner shell expands these
-  local connect=': <>"/dev/tcp/${0/://}" && echo "$0"'
-  xargs -n 1 -P 32 timeout 3 bash -c "$connect" <<<"$*" 2>/dev/null || true
-}
-
-# report_connections ADDRESS:PORT...
-report_connections() { print_listening "$@" >&"$report_fd"; }
-END_OF_RUNTIME_FILE
-
-# ==== deploy/dead_routes.awk ==========================================================================================
-add_runtime_file deploy/dead_routes.awk <<'END_OF_RUNTIME_FILE'
-# Prints each backend whose servers are all drained, or are empty slots for tasks, or have failed their last check. The
-# input is the response to `show stat`. Fails if that is empty.
-#
-# While a check runs, HAProxy shows the previous result after `* `. That does not count if `settled` is set.
-
-BEGIN { FS = "," }
-
-/^#/ { next }
-
-{
-  backend = $1
-  server = $2
-  status = $18
-  last_check = $37 # such as L4OK or L7STS
-}
-
-server ~ /\.task[0-9]+$/ || status ~ /^MAINT/ { is_judged[backend] }
-
-status == "no check" { is_alive[backend] }
-
-last_check != "" && status !~ /^MAINT/ {
-  is_judged[backend]
-  has_passed = last_check ~ /^L.OK/ || (settled == "" && last_check ~ /^\* L.OK/)
-  if (has_passed && status !~ /^DOWN/) is_alive[backend]
-}
-
-END {
-  for (backend in is_judged)
-    if (!(backend in is_alive)) print backend
-  exit NR == 0
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/diversion.sh =============================================================================================
-add_runtime_file deploy/diversion.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Diverting the requests for a server to its surge container, which runs the new version during an update. The proxy
-# gets a temporary server, SERVER.surge.
-#
-# ENDPOINTS lists where the surge container has each port of the service, as KIND:PORT=ADDRESS:PORT with commas between
-# them. KIND is `host` for a published port, and `local` for a port of the container. See service/surge.sh.
-import common/messages common/waiting deploy/checks deploy/drain_files deploy/haproxy_api deploy/routes
-
-# divert_to_surge SECONDS SERVER ENDPOINTS: adds the temporary server, once the surge container passes the check of the
-# next route. Does nothing if that container lacks the route's ports.
-divert_to_surge() {
-  local seconds=$1 server=$2 endpoints=$3 route target check_target settings
-  local proxy=${server%%/*} surge=$server.surge
-  route=$(print_next_route "$server")
-  target=$(print_surge_address "$(print_route_address "$route")" "$endpoints") || return 0
-  check_target=$(print_surge_address "$(print_check_address "$route")" "$endpoints") || return 0
-  wait_until "$seconds" passes_route_check "$proxy" "$route" "$check_target" ||
-    die "$failed" "the new version fails the health check of $(describe_route "$server");" \
-      "the existing container was not changed"
-
-  settings=$(print_connection_settings "$route")
-  echo "$surge" >>"$surge_list"
-  # The server already exists if it had idle connections at the end of the last update.
-  server_commands "$surge" "add server %s $target$settings" "set server %s addr ${target/:/ port }" \
-    'set server %s state ready'
-  [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "cannot add a server to $(describe_route "$server")"
-}
-
-# print_surge_address ADDRESS:PORT ENDPOINTS: prints where the surge container has that port. Fails if it has none.
-print_surge_address() {
-  local target=$1 endpoints=$2 kind=local
-  if [[ $target =~ ^[0-9.]+: ]]; then
-    kind=host
-  fi
-  [[ ,$endpoints, =~ ,$kind:${target##*:}=([0-9.]+:[0-9]+), ]] || return 1
-  echo "${BASH_REMATCH[1]}"
-}
-
-# print_connection_settings ROUTE: prints the weight and the TLS settings of its server, each after a space.
-print_connection_settings() {
-  local server_line=${1##*$'\n'}
-  grep -oE ' (weight|verify|verifyhost|ca-file|sni) [^ ]+| ssl\b' <<<"$server_line" | tr -d "\n'" || true
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/down_servers.awk =========================================================================================
-add_runtime_file deploy/down_servers.awk <<'END_OF_RUNTIME_FILE'
-# Prints "BACKEND/SERVER REASON" for each server that a proxy has marked as down, and that has failed its last check.
-# The input is the proxy's configuration, and then its response to `show stat`.
-#
-# Omits the routes with `only`, whose servers in the other role are down by design, and the routes without any server
-# that is up, which dead_routes.awk reports. A drained server has the status MAINT.
-
-FNR == NR {
-  if (/^[a-z]/) section = $2
-  if (/ on-marked-down / || ($1 == "http-check" && $NF == "elected_time")) selects_role[section]
-  next
-}
-
-{
-  split($0, column, ",")
-  backend = column[1]
-  status = column[18]
-  last_check = column[37] # such as L4CON or L7STS, after `* ` while the next one runs
-  sub(/^\* /, "", last_check)
-}
-
-status ~ /^UP/ { has_server[backend] }
-
-status ~ /^DOWN/ && last_check ~ /^[A-Z0-9]+$/ && last_check !~ /^L.OK/ && !(backend in selects_role) {
-  backend_of[backend "/" column[2] " " last_check] = backend
-}
-
-END {
-  for (line in backend_of)
-    if (backend_of[line] in has_server) print line
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/drain.sh =================================================================================================
-add_runtime_file deploy/drain.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Draining the servers of a service while it is updated. The caller runs these operations on each host with a proxy:
-#
-#   1. drain_servers   before the update
-#   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
-import common/files common/messages common/waiting docker/containers
-import deploy/checks deploy/diversion deploy/drain_files deploy/drain_lease deploy/haproxy_api deploy/proxy
-import deploy/routes deploy/session
-
-readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
-readonly stop_seconds=60          # what the lease allows for an update, besides the wait for its health
-
-busy_servers=() # those whose requests in progress drain_servers waits for
-
-# --- Before the update ---
-
-# drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
-# in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
-# PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
-# Without end_draining, the servers return after SECONDS and `stop_seconds`.
-drain_servers() {
-  local seconds=60 peers entry proxy server
-  if [[ $1 == --wait=* ]]; then
-    seconds=${1#*=}
-    shift
-  fi
-  peers=$1
-
-  lock_drain
-  resume_servers 0 || true # those of an interrupted deployment
-  start_drain_lease "$((seconds + stop_seconds))"
-  install -d -m 0700 -- "$next_routes"
-  for entry in "${@:2}"; do
-    proxy=${entry%%/*}
-    if [[ -f $work/haproxy/$proxy.cfg ]]; then
-      cp -- "$work/haproxy/$proxy.cfg" "$next_routes/"
-    fi
-    if ! is_route_moving "${entry%%=*}" "$work/haproxy/$proxy.map"; then
-      drain_server "$seconds" "$peers" "$entry"
-    fi
-  done
-  unlock_drain
-
-  # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
-  for server in $(print_files "$watched_list"); do
-    if [[ -n $(print_drain_seconds "$server") ]]; then
-      busy_servers+=("$server")
-    fi
-  done
-  await_idle_servers "${busy_servers[@]}"
-}
-
-# drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
-# server of a backend is added to `watched_list` instead.
-drain_server() {
-  local seconds=$1 peers=$2 entry=$3 server table
-  if ! table=$(print_backend_table "${entry%%=*}"); then
-    is_running_now "${entry%%/*}" || return 0
-    die "$failed" "cannot reach the runtime API of proxy ${entry%%/*}"
-  fi
-  server=$(print_server_name "$table" "${entry%%=*}")
-  if ! has_server_status "$table" "$server" UP && ! has_server_status "$table" "$server" DOWN; then
-    return 0 # it is unknown to this proxy, or disabled
-  fi
-
-  if [[ $entry == *=* ]]; then
-    divert_to_surge "$seconds" "$server" "${entry#*=}"
-    table=$(print_backend_table "$server")
-  elif has_server_status "$table" "$server" UP; then
-    require_healthy_peers "$table" "$server" "$peers"
-  fi
-
-  if is_only_healthy_server "$table" "$server"; then
-    echo "$server" >>"$watched_list"
-    return 0
-  fi
-  echo "$server" >>"$drained_list"
-  # The requests to a server that is down only hang, and waiting for them would delay its repair.
-  if ! has_server_status "$table" "$server" DOWN; then
-    busy_servers+=("$server")
-  fi
-  # In the state `drain`, a server still receives the clients whose cookie names it. Neither state closes connections.
-  if is_sticky_server "$server"; then
-    set_server "$server" 'state maint'
-  else
-    set_server "$server" 'state drain'
-  fi
-}
-
-# require_healthy_peers TABLE SERVER PEERS: postpones the update if the same server on one of the PEERS is down, unless
-# that one is only waiting for the proxy's next port or check.
-require_healthy_peers() {
-  local table=$1 server=$2 peers=$3 peer
-  local without_host=${server%"${server##*[/:]}"}
-  for peer in ${peers//,/ }; do
-    if has_server_status "$table" "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
-      postpone_for_proxy "${server%%/*}" "$peer fails the health check of $(describe_route "$server")"
-    fi
-  done
-}
-
-# await_idle_servers SERVER...: waits for the requests in progress. A timeout is only logged.
-await_idle_servers() {
-  local server seconds began=$SECONDS
-  for server in "$@"; do
-    seconds=$(print_drain_seconds "$server")
-    seconds=${seconds:-$default_drain_seconds}
-    if ! wait_until "$((began + seconds - SECONDS))" is_server_idle "$server"; then
-      echo "$(describe_server "$server") still has connections from $(describe_route "$server") after $seconds s;" \
-        "\`timeouts { drain = … }\` in the route sets that time"
-    fi
-  done
-}
-
-# --- After the update ---
-
-# end_draining SECONDS [updated|failed]: works like resume_servers. With the result of an update, it first discards the
-# results of earlier health checks.
-end_draining() {
-  local seconds=$1 result=${2-}
-  lock_drain
-  # The servers must be enabled again even if this fails.
-  case $result in
-    updated) recheck_servers '' || true ;;
-    failed) recheck_servers failed || true ;;
-  esac
-  resume_servers "$seconds"
-}
-
-# recheck_servers [failed]: marks the drained servers as down, because their last successful check may have reached the
-# previous container. After a failed update, they keep their present routes.
-recheck_servers() {
-  local has_failed=${1-} server
-  if [[ -n $has_failed ]]; then
-    rm -rf -- "$next_routes"
-  fi
-  for server in $(print_files "$drained_list"); do
-    if is_route_changing "$server"; then
-      restore_routes "$server"
-    fi
-    set_server "$server" 'state drain' 'health down' # there are no checks in the state `maint`
-  done
-}
-
-# resume_servers SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
-resume_servers() {
-  local seconds=$1 server status=0
-  for server in $(print_files "$drained_list"); do
-    await_server_check "$seconds" "$server" 'DOWN$' || status=1
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
-  done
-  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
-  for server in $(print_files "$watched_list"); do
-    await_server_check "$seconds" "$server" 'DOWN|UP [0-9]' || status=1
-  done
-
-  remove_surge_servers
-  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes" "$drain_lease"
-  return "$status"
-}
-
-# await_server_check SECONDS SERVER PATTERN: waits until the status of a server no longer matches PATTERN, and its name
-# has been resolved. If its route changes, waits until it passes the new check instead.
-await_server_check() {
-  local seconds=$1 server=$2 pattern=$3
-  if is_route_changing "$server"; then
-    use_next_route "$seconds" "$server"
-  elif ! wait_until "$seconds" has_recovered "$server" "$pattern|resolution"; then
-    echo "$(describe_server "$server") fails the health check of $(describe_route "$server")"
-    return 1
-  fi
-}
-
-# has_recovered SERVER PATTERN: tests whether a server passes its check now, or its status no longer matches PATTERN.
-has_recovered() { confirm_server "$1" || lacks_server_status "$@"; }
-
-# lacks_server_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then
-# unknown.
-lacks_server_status() {
-  local server=$1 pattern=$2 state
-  if ! state=$(print_server_state "$server") && is_running_now "${server%%/*}"; then
-    return 1
-  fi
-  [[ ! $state =~ $pattern ]]
-}
-
-# Removes the temporary servers of diversion.sh, after their requests have finished.
-remove_surge_servers() {
-  local server
-  local -a servers
-  mapfile -t servers < <(print_files "$surge_list")
-  for server in "${servers[@]}"; do
-    set_server "$server" 'state maint' || true
-  done
-  await_idle_servers "${servers[@]}"
-  for server in "${servers[@]}"; do
-    server_commands "$server" 'del server %s' || true
-  done
-}
-
-# --- Updates that change the port or the health check ---
-
-# use_next_route SECONDS SERVER: lets an updated server work before its proxy is reloaded with the next route.
-use_next_route() {
-  local seconds=$1 server=$2 route target check_target
-  route=$(print_next_route "$server")
-  target=$(print_route_address "$route")
-  [[ -n $target ]] || return 0
-  check_target=$(print_check_address "$route")
-  if ! wait_until "$seconds" passes_route_check "${server%%/*}" "$route" "$check_target"; then
-    echo "$(describe_server "$server") fails the new health check of $(describe_route "$server") at $check_target"
-    return 1
-  fi
-
-  point_server "$server" "$target"
-  server_commands "$server" 'disable health %s' 'set server %s health up' # the proxy still has the previous check
-}
-
-# restore_routes SERVER...: undoes use_next_route, for a service that returns to its previous version.
-restore_routes() {
-  local server target
-  for server in "$@"; do
-    is_running_now "${server%%/*}" || continue
-    server=$(print_server_name "$(print_backend_table "$server")" "$server")
-    target=$(print_route_address "$(print_present_route "$server")")
-    if [[ -n $target ]]; then
-      point_server "$server" "$target" && server_commands "$server" 'enable health %s'
-    fi
-  done
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/drain_files.sh ===========================================================================================
-add_runtime_file deploy/drain_files.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The files in /run/herd that record how a deployment has changed the proxies, so that the next one can undo that after
-# an interruption. The lists have one SERVER on each line; see haproxy_api.sh.
-import common/paths common/project
-
-drained_list='' # the servers that receive no requests
-watched_list='' # those that were not drained because they are the only healthy ones, but must still pass their checks
-surge_list=''   # the temporary servers for surge containers
-next_routes=''  # a directory with the configurations that the proxies receive later in the deployment, as PROXY.cfg
-drain_lease=''  # exists while a process waits to enable the drained servers; see drain_lease.sh
-
-# `move_releases` in host/takeover.sh repeats these names, except that of the lease.
-locate_drain_files() {
-  drained_list=$run_root/$deployment.drained
-  watched_list=$drained_list.watched
-  surge_list=$drained_list.surge
-  next_routes=$drained_list.next
-  drain_lease=$drained_list.lease
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/drain_lease.sh ===========================================================================================
-add_runtime_file deploy/drain_lease.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The time limit of a drain. A caller that is killed, as a cancelled CI job is after a few seconds, cannot enable the
-# drained servers again, so a background process on this host does.
-import common/files deploy/drain_files deploy/haproxy_api
-
-drain_mutex='' # the file descriptor of the lock
-
-# Waits until no other process changes the drained servers, such as an operation whose caller has lost its connection.
-# The lock lasts until unlock_drain, or until this process exits.
-lock_drain() {
-  mkdir -p -- "${drained_list%/*}"
-  exec {drain_mutex}>"$drained_list.lock"
-  flock --wait 900 "$drain_mutex" || true
-}
-
-unlock_drain() { exec {drain_mutex}>&-; }
-
-# start_drain_lease SECONDS: enables the drained servers that long after this process has exited, unless `drain_lease`
-# has been deleted by then.
-start_drain_lease() {
-  local owner=$BASHPID
-  echo "$owner" >"$drain_lease"
-  watch_drain_lease "$owner" "$1" </dev/null &>/dev/null &
-}
-
-# watch_drain_lease OWNER SECONDS
-watch_drain_lease() {
-  local owner=$1 seconds_left=$2 silence
-  detach_from_caller
-  exec {silence}<> <(:) # reading from it waits without a process
-  while ((seconds_left > 0)) && has_contents "$drain_lease" "$owner"; do
-    read -r -t 1 -u "$silence" || true
-    if [[ ! -d /proc/$owner ]]; then
-      seconds_left=$((seconds_left - 1))
-    fi
-  done
-  has_contents "$drain_lease" "$owner" || return 0
-
-  lock_drain
-  if has_contents "$drain_lease" "$owner"; then
-    expire_drain
-  fi
-}
-
-# Closes the connection and the locks of the caller, and leaves its directory, which is about to be deleted.
-detach_from_caller() {
-  local descriptor
-  for descriptor in "/proc/$BASHPID/fd"/*; do
-    descriptor=${descriptor##*/}
-    if ((descriptor > 2)); then
-      exec {descriptor}>&-
-    fi
-  done
-  cd /
-}
-
-# Leaves it to the health checks whether the servers receive requests. The update may still be running, so its surge
-# containers keep serving, and a later `resume` still waits for the checks.
-expire_drain() {
-  local server
-  for server in $(print_files "$drained_list"); do
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
-    echo "$server" >>"$watched_list"
-  done
-  rm -f -- "$drained_list" "$drain_lease"
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/drainable_servers.awk ====================================================================================
-add_runtime_file deploy/drainable_servers.awk <<'END_OF_RUNTIME_FILE'
-# Prints PROXY/BACKEND/NAME for each server in the configuration of `proxy` that the draining of its host affects. No
-# other host could take the requests for a private port, whose server is called `local`. In a route with `only`, any
-# member may become the leader meanwhile, and one in the other role would never pass the check for its return.
-
-/^[a-z]/ {
-  backend = $2
-  selects_role = 0
-}
-
-/ on-marked-down / || ($1 == "http-check" && $NF == "elected_time") { selects_role = 1 }
-
-$1 == "server" && !selects_role && $2 !~ /(^|:)local$/ { print proxy "/" backend "/" $2 }
-END_OF_RUNTIME_FILE
-
 # ==== deploy/encryption.sh ============================================================================================
 add_runtime_file deploy/encryption.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -1075,6 +480,9 @@ import encryption/files encryption/stages host/ownership
 readonly handshake_wait_seconds=30
 # WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
 readonly max_handshake_age_seconds=180
+# A peer that has received data sends a packet within ten seconds, whatever its firewall does with that data. Source:
+# section 6.5.
+readonly keepalive_wait_seconds=12
 
 silent_peers=()            # the result of find_silent_peers
 declare -gA fitting_mtu=() # the result of find_narrow_paths, by the name of the peer
@@ -1110,18 +518,49 @@ has_handshakes() {
 }
 
 # find_narrow_paths NAME...: sets `fitting_mtu` for those of the peers that small packets reach through the tunnel, but
-# not those of its MTU. A handshake is a small packet. Needs find_silent_peers.
+# not those of its MTU. A handshake is a small packet. The value is 0 for a running peer that cannot be tested, unless
+# the source has an `mtu`. Needs find_silent_peers.
 find_narrow_paths() {
-  local name mtu peer size
-  local -A name_of=()
+  local name counters
+  local -a connected=() unanswered=()
   fitting_mtu=()
   for name in "$@"; do
     if [[ -n ${peer_address[$name]-} ]] && ! is_listed "$name" "${silent_peers[@]}"; then
-      name_of[${peer_address[$name]}]=$name
+      connected+=("$name")
     fi
   done
-  ((${#name_of[@]} > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
+  ((${#connected[@]} > 0)) || return 0
+  counters=$(print_counters)
+  measure_paths "${connected[@]}"
+
+  for name in "${!fitting_mtu[@]}"; do
+    if [[ ${fitting_mtu[$name]} == 0 ]]; then
+      unanswered+=("$name")
+      unset "fitting_mtu[$name]"
+    fi
+  done
+  [[ -z $tunnel_mtu && ${#unanswered[@]} != 0 ]] || return 0
+
+  # A handshake outlasts its peer, which may also just have restarted.
+  wait_until "$keepalive_wait_seconds" have_all_sent "$counters" "${unanswered[@]}" || true
+  connected=()
+  for name in "${unanswered[@]}"; do
+    if have_all_sent "$counters" "$name"; then
+      connected+=("$name")
+    fi
+  done
+  measure_paths "${connected[@]}"
+}
+
+# measure_paths NAME...: adds the results of tunnel_mtu.pl to `fitting_mtu`.
+measure_paths() {
+  local name mtu peer size
+  local -A name_of=()
+  (($# > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
   mtu=${BASH_REMATCH[1]}
+  for name in "$@"; do
+    name_of[${peer_address[$name]}]=$name
+  done
 
   while read -r peer size; do
     fitting_mtu[${name_of[$peer]}]=$size
@@ -1129,9 +568,34 @@ find_narrow_paths() {
     "${!name_of[@]}")
 }
 
+# Prints "KEY RECEIVED_BYTES SENT_BYTES" for each peer.
+print_counters() { wg show "$tunnel_interface" transfer 2>/dev/null || true; }
+
+# have_all_sent COUNTERS NAME...: tests whether a packet has arrived from each peer since print_counters printed those.
+have_all_sent() {
+  local name key bytes
+  local -A before=() now=()
+  while read -r key bytes _; do
+    before[${key:-none}]=$bytes
+  done <<<"$1"
+  while read -r key bytes _; do
+    now[$key]=$bytes
+  done < <(print_counters)
+  for name in "${@:2}"; do
+    key=${peer_key[${peer_address[$name]}]}
+    [[ ${now[$key]-0} != "${before[$key]-0}" ]] || return 1
+  done
+}
+
 # describe_narrow_path NAME
 describe_narrow_path() {
-  echo "the path to $1 loses the large packets of the tunnel; set \`encryption { mtu = ${fitting_mtu[$1]} }\`"
+  local name=$1 size=${fitting_mtu[$1]}
+  if ((size == 0)); then
+    echo "$name answers no ICMP echo request, so the path to it may lose the large packets of the tunnel unnoticed;" \
+      "allow ICMP between the hosts, or set an MTU that is known to fit, such as \`encryption { mtu = 1280 }\`"
+  else
+    echo "the path to $name loses the large packets of the tunnel; set \`encryption { mtu = $size }\`"
+  fi
 }
 
 # report_tunnel [--checks]: reports nothing if this deployment has no tunnel.
@@ -1246,149 +710,52 @@ change_stage() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/haproxy_api.sh ===========================================================================================
-add_runtime_file deploy/haproxy_api.sh <<'END_OF_RUNTIME_FILE'
+# ==== deploy/forks.sh =================================================================================================
+add_runtime_file deploy/forks.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# HAProxy's runtime API. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
-#
-# A PROXY is the name of a container on this host. A SERVER is written as PROXY/BACKEND/HOST, or as
-# PROXY/BACKEND/TARGET:HOST for a replica or in a route with `targets`.
-import common/this_host docker/answers
+# Running another generated script. If this process has loaded its modules already, a fork sources it, and so finds
+# them and the facts about the host. That is the same code as in a process of its own, which every other script gets.
+import common/messages common/report deploy/session
 
-# A line of the response to `show stat`: the header, or the names of a backend and a server, and further columns.
-readonly statistics_line='# pxname,.*|[A-Za-z0-9_.:-]+,[A-Za-z0-9_.:-]+,.*'
-readonly max_old_workers=16
+own_release='' # the installed copy of the caller's files, which has the same runtime as this process
 
-# haproxy_command PROXY COMMAND PATTERN [admin|master]: prints the lines of the response that match PATTERN. Each call
-# costs a `docker exec`, so COMMAND may be several commands with semicolons between them. stdlib/haproxy/start.sh
-# creates the sockets.
-haproxy_command() {
-  local proxy=$1 command=$2 pattern=$3 socket=/run/haproxy/${4:-admin}.sock
-  container_lines 10 "$pattern" exec --interactive "$proxy" socat -t 5 - "UNIX-CONNECT:$socket" <<<"$command"
-}
+# set_own_release DIRECTORY
+set_own_release() { own_release=$1; }
 
-# print_workers PROXY: prints the ID of the process that accepts connections, and then those of the processes that
-# reloads have replaced, which run until their last request has finished.
-print_workers() { haproxy_command "$1" 'show proc' '[0-9]{1,9} +worker.*' master | cut -d ' ' -f 1; }
+# run_with_json DIRECTORY SCRIPT [ARG...]: runs a script of a generated directory with --json, and waits for it.
+run_with_json() (become_script "$@")
 
-# has_one_worker PROXY: tests whether the process that a reload has replaced has exited.
-has_one_worker() { [[ $(print_workers "$1" | wc -l) == 1 ]]; }
-
-# --- Names for messages ---
-
-# describe_route PROXY/BACKEND[/...]: prints "route LABEL of proxy PROXY", with the label that the source has. It
-# reverses `topology::backend_name`.
-describe_route() {
-  local proxy label path=''
-  IFS=/ read -r proxy label _ <<<"$1"
-  label=${label//_::7e/\~}
-  label=${label//_::40/@}
-  if [[ $label == path:*:* ]]; then
-    path=:${label#path:*:}
-    label=${label%"$path"}
-    label=${label#path:}
-  elif [[ $label == port:* ]]; then
-    label=${label#port}
+# become_script DIRECTORY SCRIPT [ARG...]: the same, in place of the calling subshell.
+become_script() {
+  local script_path=$1/$2 heeds_errors=''
+  # Bash ignores `set -e` in everything that a condition calls, and then skips this trap too. See `keep_status`.
+  set +e
+  trap 'heeds_errors=yes' ERR
+  false
+  trap - ERR
+  if [[ -z $heeds_errors ]] || ! is_loaded "$1" "$script_path"; then
+    exec bash "$script_path" --json "${@:3}" # /run may be mounted with noexec
   fi
-  echo "route ${label//_/*}${path//://} of proxy $proxy"
+
+  use_generated_directory "$1" || exit "$could_not_run"
+  stop_reports
+  set_script_name "${2##*/}"
+  # shellcheck source=/dev/null # generated for each project
+  source "$script_path" --json "${@:3}"
+  exit
 }
 
-# describe_server SERVER: prints its host, or "SERVICE on HOST" if the route has several services or replicas.
-describe_server() {
-  local name=${1##*/}
-  local place=${name##*:}
-  if [[ $place == local ]]; then
-    place=$host
-  fi
-  if [[ $name == *:* ]]; then
-    place="${name%.*:*} on $place"
-  fi
-  echo "$place"
-}
-
-# --- Changing servers ---
-
-# server_commands SERVER COMMAND...: sends commands such as `del server %s`, in which %s stands for the server, and
-# discards the responses. A command that the proxy refuses does not stop the next one.
-server_commands() {
-  local server=$1 commands
-  printf -v commands '%s;' "${@:2}"
-  commands=${commands%;}
-  haproxy_command "${server%%/*}" "${commands//%s/"${server#*/}"}" '' >/dev/null
-}
-
-# set_server SERVER SETTING...
-set_server() {
-  local -a settings=("${@:2}")
-  server_commands "$1" "${settings[@]/#/set server %s }"
-}
-
-# point_server SERVER ADDRESS:PORT: changes the address of a server. ADDRESS may be the name of a container; nothing
-# changes if the proxy cannot resolve it.
-point_server() {
-  local server=$1 ip=${2%:*} port=${2##*:}
-  if [[ ! $ip =~ ^[0-9.]+$ ]]; then
-    read -r ip _ < <(container_lines 30 '[0-9.]{7,15}( .*)?' exec "${server%%/*}" getent ahostsv4 "$ip") || return 0
-  fi
-  set_server "$server" "addr $ip port $port"
-}
-
-# --- The state of servers ---
-
-# print_server_records PROXY [BACKEND]: prints a line of `show servers state` for each server.
-print_server_records() { haproxy_command "$1" "show servers state${2:+ $2}" '[0-9]+ [[:print:]]*'; }
-
-# print_backend_table SERVER [WORKER]: prints "SERVER SESSIONS STATUS" for each server in the same backend. STATUS is a
-# string such as `UP`, `UP 2/3` (it has begun to fail its checks), `DOWN`, `DRAIN` or `MAINT`. WORKER selects an earlier
-# process. Fails if the proxy does not respond.
-print_backend_table() {
-  local worker=${2-} proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  haproxy_command "$proxy" "${worker:+@!$worker }show stat $backend 4 -1" "$statistics_line" "${worker:+master}" |
-    awk -F , -v proxy="$proxy" -v backend="$backend" \
-      '$1 == backend { print proxy "/" $1 "/" $2, $5, ($18 == "no check" ? "UP" : $18) }'
-}
-
-# print_server_state SERVER [WORKER]: prints "SESSIONS STATUS", or nothing if the proxy does not have that server. Fails
-# if the proxy does not respond.
-print_server_state() { print_backend_table "$@" | awk -v server="$1" '$1 == server { sub(/^[^ ]* /, ""); print }'; }
-
-# has_server_status TABLE SERVER WORD: tests whether the status of a server in a backend's table starts with WORD.
-has_server_status() {
-  local table=$1 wanted=$2 word=$3 server status
-  while read -r server _ status; do
-    [[ $server != "$wanted" || $status != "$word"* ]] || return 0
-  done <<<"$table"
+# is_loaded DIRECTORY SCRIPT_PATH: tests whether this process has a directory's runtime and a script's module.
+is_loaded() {
+  local directory=$1 line
+  [[ ($directory -ef $own_release || $directory -ef $work/tree) && -f $2 ]] || return 1
+  while IFS= read -r line; do
+    if [[ $line == 'import '* ]]; then
+      is_imported "${line#import }"
+      return
+    fi
+  done <"$2"
   return 1
-}
-
-# is_only_healthy_server TABLE SERVER: tests whether a server is up, and no other one in its backend's table is.
-is_only_healthy_server() {
-  local table=$1 server=$2
-  [[ $(awk '$3 == "UP" { print $1 }' <<<"$table") == "$server" ]]
-}
-
-# is_server_idle SERVER: tests whether a server has no sessions, including those from before a reload. A proxy that does
-# not respond has none.
-is_server_idle() {
-  local server=$1 worker
-  local -a workers
-  [[ $(print_server_state "$server") != [1-9]* ]] || return 1
-  mapfile -t workers < <(print_workers "${server%%/*}")
-  for worker in "${workers[@]:1:max_old_workers}"; do
-    [[ $(print_server_state "$server" "$worker") != [1-9]* ]] || return 1
-  done
-}
-
-# print_server_name TABLE SERVER: prints the proxy's name for a server. A private port is reachable only from its own
-# host, where its server is called `local`.
-print_server_name() {
-  local table=$1 server=$2
-  if [[ ${server##*[/:]} == "$host" ]] && ! has_server_status "$table" "$server" ''; then
-    echo "${server%"$host"}local"
-  else
-    echo "$server"
-  fi
 }
 END_OF_RUNTIME_FILE
 
@@ -1397,18 +764,18 @@ add_runtime_file deploy/history.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The history of herdc's commands, in /var/lib/herd/owners/DEPLOYMENT/commands. The file `log` has one JSON line for the
 # start or the end of each command. The other files are the sources of deployments, named after their digests.
-import common/files common/messages common/project common/report deploy/session host/ownership host/records
+import common/files common/messages common/paths common/report deploy/session host/ownership host/records
 
 readonly kept_log_lines=2000
 readonly kept_sources=30
 
 # Appends the caller's file `entry`, and stores its file `sources`. Does nothing before this deployment owns the host.
 log_command() (
-  local commands=$owners/$deployment/commands
+  local commands=${path_of[commands]}
   [[ -s $work/entry ]] && owns || exit 0
   umask 077
   lock_records
-  mkdir -p -- "$commands" || exit
+  make_directory "$commands" || exit
   if [[ -s $work/sources ]]; then
     store_sources "$commands" || exit
     remove_old_sources "$commands"
@@ -1430,6 +797,8 @@ store_sources() {
 # remove_old_sources DIRECTORY: keeps those that were stored last.
 remove_old_sources() {
   local commands=$1 long_name='????????*' # not `log`
+  local -a files=("$commands"/*)
+  ((${#files[@]} > kept_sources)) || return 0
   find "$commands" -type f -name "$long_name" -printf '%T@ %p\n' |
     sort -rn |
     tail -n "+$((kept_sources + 1))" |
@@ -1444,37 +813,20 @@ read_log() {
     name=$1
     [[ $name =~ ^[0-9a-f]+$ ]] || die "$could_not_run" "invalid digest"
   fi
-  print_files "$owners/$deployment/commands/$name" >&"$report_fd"
+  print_files "${path_of[commands]}/$name" >&"$report_fd"
 }
-END_OF_RUNTIME_FILE
-
-# ==== deploy/http_check.awk ===========================================================================================
-add_runtime_file deploy/http_check.awk <<'END_OF_RUNTIME_FILE'
-# Prints "PATH HOST_HEADER STATUSES" for the HTTP health check of a route, which has these lines:
-#
-#   http-check send meth GET uri PATH ver HTTP/1.1 hdr Host HOST_HEADER
-#   http-check expect status STATUSES
-#
-# Prints nothing if there is no such check, or if it needs credentials.
-
-{ gsub(/'/, "") }
-
-$2 == "send" && !/Authorization/ { request = $6 " " $11 }
-
-$3 == "status" && request != "" { print request, $4 }
 END_OF_RUNTIME_FILE
 
 # ==== deploy/identify.sh ==============================================================================================
 add_runtime_file deploy/identify.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
-import common/files common/messages common/paths common/project common/report common/this_host
-import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
+import common/files common/messages common/paths common/report common/this_host
+import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
   local first_line=''
-  local -a global_addresses
   admit "$@"
   if [[ -n $conflict ]]; then
     report_string action 'take over'
@@ -1482,8 +834,8 @@ identify() {
   else
     report_string action keep
   fi
-  if [[ -f $owners/$present_name/record ]]; then
-    IFS= read -r first_line <"$owners/$present_name/record" || true
+  if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
+    IFS= read -r first_line <"${layout[record]/<deployment>/$present_name}" || true
   fi
   report_string record "$first_line"
   revision_id
@@ -1491,9 +843,7 @@ identify() {
 
   report_string architecture "$architecture"
   report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
-  mapfile -t global_addresses < <(ip -o -4 address show scope global 2>/dev/null |
-    awk '{ sub("/.*", "", $4); print $4 }')
-  report_list addresses "${global_addresses[@]}"
+  report_global_addresses
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
   fi
@@ -1502,6 +852,16 @@ identify() {
   fi
   report_admitted_hosts
   print_report host "$host"
+}
+
+report_global_addresses() {
+  local table cidr
+  local -a addresses=()
+  table=$(exec ip -o -4 address show scope global 2>/dev/null) || true
+  while read -r _ _ _ cidr _; do
+    addresses+=(${cidr:+"${cidr%/*}"})
+  done <<<"$table"
+  report_list addresses "${addresses[@]}"
 }
 
 # Adds the hosts that the firewall admits as `cluster`, if it has such a rule.
@@ -1522,16 +882,15 @@ take_over() {
 
 # print_record SERVICE...: prints the deployment record, which may be that of the conflicting owner.
 print_record() {
-  allow_take_over
-  admit "$@"
-  if [[ -f $owners/$present_name/record ]]; then
-    cat -- "$owners/$present_name/record" >&"$report_fd"
+  admit_to_read "$@"
+  if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
+    cat -- "${layout[record]/<deployment>/$present_name}" >&"$report_fd"
   fi
 }
 
 # Installs the caller's file `record`.
 store_record() {
-  local file=$owners/$deployment/record
+  local file=${path_of[record]}
   if ! owns; then
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
@@ -1547,9 +906,9 @@ digest_secrets() {
   for entry in "${@:2}"; do
     IFS=: read -r kind user name <<<"$entry"
     case $kind in # `env-secrets` comes first, because a `mount_as` may have the same name
-      service) copies=("$state_root"/{env-secrets,secrets}/"$user/$name") ;;
-      agent) copies=("$state_root/agent"/{env-secrets,secrets}/"$name") ;;
-      app) copies=("$state_root/agent/apps/$user"/{env-secrets,secrets}/"$name") ;;
+      service) copies=("${path_of['env-secrets']/<service>/$user}/$name" "${path_of[secrets]/<service>/$user}/$name") ;;
+      agent) copies=("${path_of[agent]}"/{env-secrets,secrets}/"$name") ;;
+      app) copies=("${path_of[agent]}/apps/$user"/{env-secrets,secrets}/"$name") ;;
       *) die "$could_not_run" "invalid user of a secret: $entry" ;;
     esac
     for copy in "${copies[@]}"; do
@@ -1568,9 +927,10 @@ find_secrets() {
   local -a names
   IFS=, read -r -a names <<<"$1"
   for name in "${names[@]}"; do
-    for service in "${@:2}" "$owners/$deployment/services"/*; do
+    for service in "${@:2}" "${path_of[claim]%/*}"/*; do
       service=${service##*/}
-      if [[ -e $state_root/secrets/$service/$name || -e $state_root/env-secrets/$service/$name ]]; then
+      if [[ -e ${path_of[secrets]/<service>/$service}/$name ||
+        -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
         echo "$name" >&"$report_fd"
       fi
     done
@@ -1600,8 +960,8 @@ holder_identity=''
 # connection. Those with --shared do not wait for each other. Descriptor 9 holds that lock until this script exits, so
 # commands that may start a daemon run with `9>&-`.
 enter_operation() {
-  mkdir -p -- "$run_root"
-  exec 9>"$run_root/$deployment.deployment.busy"
+  make_directory "$run_root"
+  exec 9>"${path_of[operation_lock]}"
   flock "$@" --wait 900 9 ||
     die "$could_not_run" "a step of another deployment has been running for more than 15 minutes"
 }
@@ -1609,7 +969,7 @@ enter_operation() {
 # Tests whether the caller holds the lock, and sets the variables above.
 holds_lock() {
   holder_token='' holder='' holder_identity=''
-  { read -r holder_token holder && read -r holder_identity; } 2>/dev/null <"$run_root/$deployment.deployment" || true
+  { read -r holder_token holder && read -r holder_identity; } 2>/dev/null <"${path_of[deployment_lock]}" || true
   [[ $holder_token == "$token" ]]
 }
 
@@ -1617,7 +977,7 @@ holds_lock() {
 # by BREAK, which is a token.
 require_free_lock() {
   local breakable=$1 member
-  if holds_lock || ! is_lock_active "$run_root/$deployment.deployment"; then
+  if holds_lock || ! is_lock_active "${path_of[deployment_lock]}"; then
     return 0
   elif [[ ${holder_identity:-$identity} != "$identity" && -z $taking_over ]]; then
     refuse "this host is locked by $(describe_identity "$holder_identity")"
@@ -1641,7 +1001,7 @@ take_lock() {
   # Ctrl-C does not end that wait. The write fails if the caller has gone, in which case nobody would release the lock.
   echo >&2 || exit "$could_not_run"
   require_free_lock "$breakable"
-  printf '%s %s\n%s\n' "$token" "${owner//$'\n'/}" "$identity" >"$run_root/$deployment.deployment"
+  printf '%s %s\n%s\n' "$token" "${owner//$'\n'/}" "$identity" >"${path_of[deployment_lock]}"
 }
 
 # require_lock [--shared]: exits unless the caller holds the lock, and keeps it from expiring.
@@ -1653,7 +1013,7 @@ require_lock() {
 # Like require_lock, but does not wait for a running operation, such as the caller's own copy of a volume.
 renew_lock() {
   holds_lock || die "$could_not_run" "$lost_lock"
-  touch --no-create -- "$run_root/$deployment.deployment"
+  touch --no-create -- "${path_of[deployment_lock]}"
 }
 
 # Stores the record, the revision, the builds and the history, and releases the lock. Does not wait for a running
@@ -1670,56 +1030,8 @@ unlock() {
   store_revision || status=$failed
   store_builds || status=$failed
   log_command || status=$failed
-  rm -f -- "$run_root/$deployment.deployment"
+  rm -f -- "${path_of[deployment_lock]}"
   return "$status"
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/lost_targets.awk =========================================================================================
-add_runtime_file deploy/lost_targets.awk <<'END_OF_RUNTIME_FILE'
-# Prints each target to which the first of two route maps sends a request that the second does not send there. The lines
-# that matter are "# route PATTERN BACKEND TARGET...". backend/haproxy/route_map.cpp defines which pattern wins.
-
-# Returns the host pattern that the proxy tries after `host`, or "" if there is none.
-function more_general(host) {
-  if (host ~ /^:/ || host == "*") return ""
-  if (host ~ /^\*/ || !index(host, ".")) return "*"
-  return "*" substr(host, index(host, "."))
-}
-
-# Returns the targets of a request according to one of the maps, with a space on both sides of each.
-function targets_of(map, host, path,    prefix) {
-  for (; host != ""; host = more_general(host)) {
-    prefix = path
-    do {
-      if ((map, host, prefix) in targets) return targets[map, host, prefix]
-    } while (sub("/[^/]*$", "", prefix))
-  }
-  return ""
-}
-
-$1 == "#" && $2 == "route" {
-  host = path = tolower($3)
-  sub("/.*", "", host)
-  sub("^[^/]*", "", path)
-  hosts[host]
-  paths[path]
-
-  list = " "
-  for (i = 5; i <= NF; ++i) list = list $i " "
-  targets[FILENAME, host, path] = list
-}
-
-END {
-  for (host in hosts) {
-    for (path in paths) {
-      split(targets_of(ARGV[1], host, path), before, " ")
-      after = targets_of(ARGV[2], host, path)
-      for (i in before)
-        if (!index(after, " " before[i] " ")) lost[before[i]]
-    }
-  }
-  for (name in lost) print name
 }
 END_OF_RUNTIME_FILE
 
@@ -1728,10 +1040,10 @@ add_runtime_file deploy/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/flush common/messages host/adoptions
-import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
-import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
-import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/migrations deploy/revision deploy/usage deploy/verification
+import deploy/alerts deploy/builds deploy/encryption deploy/forks deploy/history deploy/identify deploy/lock
+import deploy/migrations deploy/moves deploy/probe deploy/reboot deploy/reinstall deploy/releases deploy/requests
+import deploy/revision deploy/scripts deploy/session deploy/traffic deploy/transfer deploy/usage deploy/verification
+import host/connections proxy/drain proxy/drain_files proxy/health proxy/maintenance proxy/moving_routes proxy/outcomes
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -1774,6 +1086,7 @@ declare -gA operations=(
   ['remove']='release remove_service'
   ['pull']='release pull_for_services'
   ['load']='release load_sent_image'
+  ['collect_images']='release collect_images'
   ['launch']='release launch'
   ['end_adoptions']='exclusive end_adoptions'
   ['prune_adopted']='exclusive prune_adopted'
@@ -1796,12 +1109,11 @@ declare -gA operations=(
   ['routes']='admitted report_routes'
   ['certificates']='admitted check_certificates'
   ['hand_over']='admitted hand_over'
-  ['drain']='admitted drain_servers'
+  ['drain']='admitted drain_for_caller'
   ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
 
   ['note_failures']='admitted note_failures'
-  ['forget_dead_routes']='admitted forget_dead_routes'
   ['verify_services']='admitted verify_services'
   ['verify_routes']='admitted verify_routes'
 
@@ -1843,19 +1155,26 @@ declare -gA operations=(
 deploy_usage() {
   cat <<END
 Usage: bash DIRECTORY/tree/machines/$script_name DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+       bash DIRECTORY/tree/machines/$script_name --serve
 
 Run one step of a deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the playbook copy
 this script and the runtime to a private directory and run it as root. See "Host reports" in herdc's reference.
+With --serve, run each step that a session of herdc requests, and load the runtime only once.
 
 Exit status: that of the script that ran, 4 another deployment holds the lock, 5 the host belongs to another deployment.
 END
 }
 
 deploy_main() {
-  if [[ ${1-} == --help || ${1-} == -h ]]; then
-    deploy_usage
-    return 0
-  fi
+  case ${1-} in
+    --help | -h) deploy_usage ;;
+    --serve) serve_requests run_step ;;
+    *) run_step "$@" ;;
+  esac
+}
+
+# run_step DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+run_step() {
   [[ -n ${5-} && $1 =~ ^[^./][^/]*$ && $2 == *:*:* && -n $4 ]] ||
     die "$could_not_run" "expected a deployment, its identity, a host, a token and an operation; see --help"
   [[ -n ${operations[$5]-} ]] || die "$could_not_run" "unknown operation $5"
@@ -1874,7 +1193,10 @@ run_operation() {
     locked | exclusive | release) require_lock ;;&
     shared | concurrent) require_lock --shared ;;&
     admitted | exclusive | shared | release | concurrent) admit ;;&
-    release | concurrent) set -- "$releases/$1" "${@:2}" ;;
+    release | concurrent)
+      set_own_release "$releases/$1"
+      set -- "$releases/$1" "${@:2}"
+      ;;
     claiming)
       if [[ ${1-} == --take-over ]]; then
         allow_take_over
@@ -1889,109 +1211,6 @@ run_operation() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/maintenance.sh ===========================================================================================
-add_runtime_file deploy/maintenance.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Draining whole hosts, for `herdc drain` and `herdc undrain`.
-#
-# A drained host has a marker file. Each proxy has a list of the drained hosts, /var/lib/herd/data/PROXY/drained, which
-# it also applies when it starts or reloads, and which keepalived reads.
-import common/lists common/messages common/paths common/project common/report common/this_host
-import common/waiting docker/answers docker/containers host/ownership host/records host/volume_files
-import deploy/drain deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
-
-# mark_host drained|temporary|serving: `temporary` drains a host that is expected back, as for a reboot.
-mark_host() {
-  if [[ $1 == serving ]]; then
-    rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
-  elif [[ $1 == drained ]]; then
-    claim && write_record "$deployment/drained"
-  elif [[ ! -e $drained_marker ]]; then
-    claim && write_record "$deployment/drained" temporary
-  fi
-}
-
-# exclude_hosts SECONDS PROXY VIRTUAL_ADDRESS HOST...: makes the HOSTs the drained ones of a proxy. The others return
-# once they pass its health checks. VIRTUAL_ADDRESS may be empty.
-exclude_hosts() {
-  local seconds=$1 proxy=$2 virtual_address=$3 server server_host
-  local -a excluded=("${@:4}") excluded_before leaving=() notes=()
-  [[ -d $state_root/data/$proxy ]] || return 0
-  mapfile -t excluded_before < <(print_excluded_hosts "$proxy")
-  if [[ -n $virtual_address ]] && is_listed "$host" "${excluded[@]}" && holds_virtual_address "$virtual_address"; then
-    release_virtual_address "$proxy" "$virtual_address" "${excluded[@]}"
-  fi
-  write_excluded_hosts "$proxy" "${excluded[@]}"
-  is_running_now "$proxy" || return 0
-
-  resume_servers 0 || true # those of an interrupted deployment
-  for server in $(print_drainable_servers "$proxy"); do
-    server_host=${server##*[/:]}
-    if ! is_listed "$server_host" "${excluded[@]}"; then
-      if is_listed "$server_host" "${excluded_before[@]}" && [[ $(print_server_state "$server") == *MAINT* ]]; then
-        echo "$server" >>"$drained_list" # it returns like a server that has been updated
-      fi
-    elif is_only_healthy_server "$(print_backend_table "$server")" "$server"; then
-      notes+=("$(describe_route "$server") still uses $server_host, because it has no other healthy server")
-    else
-      set_server "$server" 'state maint'
-      leaving+=("$server")
-    fi
-  done
-  await_idle_servers "${leaving[@]}"
-
-  recheck_servers ''
-  report_list notes "${notes[@]}"
-  print_report routes "$proxy"
-  resume_servers "$seconds"
-}
-
-# write_excluded_hosts PROXY HOST...
-write_excluded_hosts() {
-  local proxy=$1 IFS=$'\n'
-  if ! print_excluded_hosts "$proxy" >/dev/null; then
-    rm -rf -- "$state_root/data/$proxy/drained" # the proxy may have made it a directory
-  fi
-  write_volume_file "$state_root/data/$proxy" drained "${*:2}"
-}
-
-# print_drainable_servers PROXY
-print_drainable_servers() {
-  local proxy=$1
-  locate_proxy_config "$proxy"
-  awk -v proxy="$proxy" "${runtime_files['deploy/drainable_servers.awk']}" "$REPLY"
-}
-
-# --- The virtual IP address ---
-
-# holds_virtual_address ADDRESS: tests whether this host has the address at this moment.
-holds_virtual_address() { [[ -n $(ip -o address show to "$1/32") ]]; }
-
-# lacks_virtual_address ADDRESS
-lacks_virtual_address() { ! holds_virtual_address "$1"; }
-
-# release_virtual_address PROXY ADDRESS HOST...: moves the address to another host without breaking a request. The HOSTs
-# are the drained ones.
-release_virtual_address() (
-  local proxy=$1 virtual_address=$2
-  # New connections are ignored, so that their clients try again and reach the next host.
-  local -a rule=(PREROUTING --table mangle --destination "$virtual_address" --protocol tcp --syn --jump DROP)
-  if is_running_now "$proxy" && iptables --wait --insert "${rule[@]}"; then
-    # shellcheck disable=SC2064 # expand the variable now, because it is local
-    trap "iptables --wait --delete ${rule[*]@Q}" EXIT
-    # A reload ends the existing connections after their last response.
-    container_message 30 exec "$proxy" /bin/sh -c 'kill -s USR2 1' | cat -v
-    sleep 0.5
-    wait_until 3 has_one_worker "$proxy" || true
-  fi
-
-  write_excluded_hosts "$proxy" "${@:3}"
-  container_message 30 exec "$proxy-address" keepalived-start check | cat -v || true
-  wait_until 15 lacks_virtual_address "$virtual_address" ||
-    die "$failed" "this host still holds $virtual_address; deploy $proxy-address first"
-)
-END_OF_RUNTIME_FILE
-
 # ==== deploy/migrations.sh ============================================================================================
 add_runtime_file deploy/migrations.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2002,7 +1221,7 @@ import common/files common/messages common/paths
 # forget_runs JOB SECONDS: removes the definitions that have succeeded at or after that time since 1970 from the record
 # of a job, so that they run again.
 forget_runs() {
-  local directory=$state_root/jobs/$1 limit key time last_key='' last_result='' last_time='' kept=''
+  local directory=${path_of[jobs]/<service>/$1} limit key time last_key='' last_result='' last_time='' kept=''
   [[ -f $directory/succeeded ]] || return 0
   limit=$(date --utc --date="@$2" '+%F %T') || die "$could_not_run" "$2 is not a time"
   if [[ -f $directory/last ]]; then # `herdc run` may have repeated a definition
@@ -2021,46 +1240,6 @@ forget_runs() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/moved_routes.awk =========================================================================================
-add_runtime_file deploy/moved_routes.awk <<'END_OF_RUNTIME_FILE'
-# Prints "BACKEND ADDRESS:PORT..." for each working route that keeps none of its healthy servers in a new configuration,
-# and gets static servers instead. The input is the response to `show servers state`, and then that configuration.
-
-# --- The running proxy: one line for each server, which starts with the number of its backend ---
-
-$1 ~ /^[0-9]+$/ {
-  if ($6 == 2) { # the server is up
-    name = $4
-    works[$2]
-    is_healthy[$2, name, $5 ":" $19] # the address and the port
-
-    # `server-template PREFIX` creates the servers PREFIX1, PREFIX2 and so on.
-    sub(/[0-9]+$/, "", name)
-    is_healthy_template[$2, name]
-  }
-  next
-}
-
-# --- The new configuration ---
-
-/^[a-z]/ { backend = ($1 == "backend" ? $2 : "") }
-
-!(backend in works) || / weight 0( |$)/ { next }
-
-$1 == "server-template" && (backend, $2) in is_healthy_template { is_kept[backend] }
-
-$1 == "server" {
-  servers[backend] = servers[backend] " " $3
-  # A name cannot be compared with the address that it has resolved to.
-  if ((backend, $2, $3) in is_healthy || $3 !~ /^[0-9.]+:[0-9]+$/) is_kept[backend]
-}
-
-END {
-  for (backend in servers)
-    if (!(backend in is_kept)) print backend servers[backend]
-}
-END_OF_RUNTIME_FILE
-
 # ==== deploy/moves.sh =================================================================================================
 add_runtime_file deploy/moves.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2076,9 +1255,9 @@ add_runtime_file deploy/moves.sh <<'END_OF_RUNTIME_FILE'
 #   8. on all hosts      follow_move                 The clients resolve the service's name to its new host.
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 7 begins, thaw_volumes goes back.
-import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
-import deploy/releases deploy/scripts host/contents host/data host/inventory host/moved_names host/names host/ownership
-import host/records host/storage host/volume_states
+import common/messages common/paths common/report docker/client docker/containers docker/volumes
+import deploy/scripts host/contents host/data host/inventory host/moved_names host/ownership
+import host/storage host/volume_states
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
@@ -2201,11 +1380,11 @@ follow_move() {
   for argument in "$@"; do
     client=${argument%% *}
     read -r -a entries <<<"${argument#* }"
-    [[ -f $names_root/$client ]] && owns "$client" || continue
-    if deployed=$(readlink -e -- "$releases/services/$client"); then
-      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to $state_root/state"
+    [[ -f ${path_of[names]/<service>/$client} ]] && owns "$client" || continue
+    if deployed=$(readlink -e -- "${path_of[deployed]/<service>/$client}"); then
+      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to ${path_of[state]%/*}"
     fi
-    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write $names_root/$client"
+    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write ${path_of[names]/<service>/$client}"
   done
 }
 
@@ -2283,7 +1462,7 @@ report_mounts() {
     [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ && $storage != "$state_root"/* ]] || continue
     volume_name=$storage
     if is_anonymous "$storage"; then
-      [[ -e $owners/$deployment/anonymous/$name ]] || continue # those of jobs are not kept
+      [[ -e ${path_of[anonymous_volumes]/<service>/$name} ]] || continue # those of jobs are not kept
       volume_name=${container[$id.mount.$number.target]}
     elif recorded_volume_name "$name" "$storage" && [[ $REPLY != - ]]; then
       volume_name=$REPLY
@@ -2299,216 +1478,6 @@ report_mounts() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/moving_backend.awk =======================================================================================
-add_runtime_file deploy/moving_backend.awk <<'END_OF_RUNTIME_FILE'
-# Succeeds if the first of two route maps has `backend`, with none of the targets that it has in the second. The lines
-# that matter are "# route PATTERN BACKEND TARGET...".
-
-$1 != "#" || $2 != "route" || $4 != backend { next }
-
-FILENAME == ARGV[1] {
-  is_installed = 1
-  for (i = 5; i <= NF; ++i) installed[$i]
-  next
-}
-
-{
-  for (i = 5; i <= NF; ++i)
-    if ($i in installed) keeps_target = 1
-}
-
-END { exit !(is_installed && !keeps_target) }
-END_OF_RUNTIME_FILE
-
-# ==== deploy/moving_routes.sh =========================================================================================
-add_runtime_file deploy/moving_routes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Routes that move from one service to another. The caller compares the route table of each proxy with the new one. If
-# no order of the updates lets a container serve a route at all times, the proxy holds it, and answers with status 503.
-#
-# /var/lib/herd/data/PROXY/held has a regular expression for each held route. The proxy reads it when it starts or
-# reloads, so a route stays held after an interruption and a reboot.
-import common/messages common/paths common/report common/waiting docker/containers host/inventory host/volume_files
-import deploy/haproxy_api deploy/releases deploy/routes
-
-readonly held_list=/var/lib/haproxy/held # that file in the container, which is also HAProxy's name for the list
-readonly held_pattern='\^[[:graph:]]+'
-
-# This exceeds `timeout http-keep-alive`, after which a previous process receives no further request.
-readonly reload_seconds=30
-
-# Reports the routes of each proxy of this deployment that runs or starts at boot, even if it is no longer declared.
-report_route_tables() {
-  local id name
-  for id in "${!service_of[@]}"; do
-    name=${service_of[$id]}
-    locate_proxy_config "$name"
-    [[ ${container[$id.name]} == "$name" && -f $REPLY && -f ${REPLY%.cfg}.map ]] || continue
-    if is_running_state "${container[$id.state]}" || [[ -e $releases/services/$name ]]; then
-      report_route_table "$name" "$REPLY"
-    fi
-  done
-}
-
-# report_route_table PROXY CONFIG
-report_route_table() {
-  local proxy=$1 config=$2 next_config=$generated_directory/haproxy/$1.cfg
-  local -a table held changed=()
-  mapfile -t table < <(sed -n 's/^# route //p' "${config%.cfg}.map")
-  mapfile -t held < <(print_held_routes "$proxy")
-  if [[ -f $next_config ]]; then
-    mapfile -t changed < <(awk "${runtime_files['deploy/changed_backends.awk']}" "$config" "$next_config")
-  fi
-  report_list routes "${table[@]}"
-  report_list changes "${changed[@]}"
-  report_list held "${held[@]}"
-  if ((${#held[@]} > 0)); then
-    report_needs_planner 'an unfinished deployment has left routes that answer 503'
-  fi
-  if [[ -z $is_run_by_herdc && -f ${next_config%.cfg}.map ]]; then # the planner compares the tables itself
-    report_changed_targets "${config%.cfg}.map" "${next_config%.cfg}.map"
-  fi
-  print_report route_table "$proxy"
-}
-
-# report_changed_targets MAP NEXT_MAP: adds the services and apps that lose requests, and those that gain some.
-report_changed_targets() {
-  local program=${runtime_files['deploy/lost_targets.awk']}
-  local -a losers gainers
-  mapfile -t losers < <(awk "$program" "$1" "$2" | sort)
-  mapfile -t gainers < <(awk "$program" "$2" "$1" | sort)
-  report_list losers "${losers[@]}"
-  report_list gainers "${gainers[@]}"
-}
-
-# print_held_routes PROXY: prints nothing if the proxy has replaced the file with something else.
-print_held_routes() {
-  local storage=$state_root/data/$1
-  [[ -s $storage/held ]] || return 0
-  read_volume_file "$storage" held "$held_pattern" || true
-}
-
-# hold_routes PROXY PATTERN...: adds to the held routes. The running proxy comes first, because it could not start with
-# a pattern that it rejects.
-hold_routes() {
-  local proxy=$1 pattern list
-  if is_running_now "$proxy"; then
-    for pattern in "${@:2}"; do
-      haproxy_command "$proxy" "add acl $held_list $pattern; show acl $held_list" "0x[0-9a-f]+ $held_pattern" |
-        cut -d ' ' -f 2 | grep -xF -- "$pattern" >/dev/null || die "$failed" "proxy $proxy cannot hold a route"
-    done
-  fi
-  list=$({ print_held_routes "$proxy" && printf '%s\n' "${@:2}"; } | sort -u)
-  write_volume_file "$state_root/data/$proxy" held "$list"
-}
-
-# end_holds PROXY: resumes all held routes. The file comes last, so that the next deployment retries after a failure.
-end_holds() {
-  local proxy=$1 remaining
-  if is_running_now "$proxy"; then
-    remaining=$(haproxy_command "$proxy" "clear acl $held_list; show acl $held_list" '0x.*') || remaining=unknown
-    [[ -z $remaining ]] || die "$failed" "proxy $proxy cannot resume its held routes"
-  fi
-  write_volume_file "$state_root/data/$proxy" held '' # a reload needs the file
-}
-
-# await_reload PROXY: waits for the processes that a reload has replaced, because their connections still use the
-# previous routes. A timeout is only logged.
-await_reload() {
-  local proxy=$1
-  if is_running_now "$proxy" && ! wait_until "$reload_seconds" has_one_worker "$proxy"; then
-    echo "$proxy still has connections from before its reload after $reload_seconds s"
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== deploy/outcomes.sh ==============================================================================================
-add_runtime_file deploy/outcomes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The checks of the servers and the certificates of the proxies on this host. Only failures are reported, because a
-# proxy may have thousands of servers.
-import common/capture common/outcomes common/paths common/untrusted common/waiting docker/answers
-import deploy/haproxy_api deploy/proxy deploy/routes
-
-readonly max_recheck_seconds=10
-readonly max_reported_servers=100 # for each proxy, and as many routes
-
-down_servers='' # the result of has_no_down_server; see down_servers.awk
-
-# check_routes PROXY: reports the routes of a running proxy that have no healthy server, and the servers that are down
-# in the other routes.
-check_routes() {
-  local proxy=$1 backend
-  if ! print_excluded_hosts "$proxy" >/dev/null; then
-    report_check "$proxy" route '' "$state_root/data/$proxy/drained is not a list of hosts; delete it"
-  fi
-  if ! wait_until 5 find_dead_routes "$proxy"; then
-    report_check "$proxy" route '' "its runtime API does not respond, or exceeds the limits"
-    return 0
-  fi
-  for backend in $(head -n "$max_reported_servers" <<<"$REPLY"); do
-    report_check "$proxy" route "$backend" "$(describe_route "$proxy/$backend") has no healthy server"
-  done
-  check_servers "$proxy"
-}
-
-# check_servers PROXY: a server that has just started stays down until its next health check, so this waits for that.
-check_servers() {
-  local proxy=$1 config interval server reason
-  locate_proxy_config "$proxy"
-  config=$REPLY
-  [[ -s $config ]] || return 0
-  interval=$(awk "${runtime_files['deploy/check_interval.awk']}" "$config")
-  if wait_until "$((interval < max_recheck_seconds ? interval + 1 : max_recheck_seconds))" \
-    has_no_down_server "$proxy" "$config"; then
-    return 0
-  fi
-  while read -r server reason; do
-    report_check "$proxy" server "$server" \
-      "$(describe_server "$proxy/$server") fails the health check of $(describe_route "$proxy/$server") ($reason)"
-  done <<<"$down_servers"
-}
-
-# has_no_down_server PROXY CONFIG: sets `down_servers`, and tests whether that is empty.
-has_no_down_server() {
-  local proxy=$1 config=$2
-  down_servers=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
-    awk "${runtime_files['deploy/down_servers.awk']}" "$config" - | sort |
-    head -n "$max_reported_servers") || true
-  [[ -z $down_servers ]]
-}
-
-# check_certificates PROXY SECONDS: reports the problems with the certificates of a running proxy, after waiting up to
-# SECONDS for its first ACME orders.
-check_certificates() {
-  local proxy=$1 seconds=$2 problem status=0
-  collect as_log print_certificate_problems "$proxy" "$seconds" || status=$?
-  case $status in
-    0)
-      while read -r problem; do
-        if is_future_expiry "$problem"; then
-          report_forecast "$proxy" certificate '' "$problem"
-        else
-          report_check "$proxy" certificate '' "$problem"
-        fi
-      done < <(printf %s "$captured_log")
-      ;;
-    126 | 127) ;; # the image lacks the command
-    *) report_check "$proxy" certificate '' "its certificates cannot be examined; see \`herdc logs $proxy\`" ;;
-  esac
-}
-
-# is_future_expiry PROBLEM: tests for a certificate that is still valid; see `report` in stdlib/haproxy/certificates.sh.
-is_future_expiry() { [[ $1 =~ ^(the\ )?certificate\ (for\ )?[^\ ]+\ expires\ on\  ]]; }
-
-# print_certificate_problems PROXY SECONDS
-print_certificate_problems() {
-  local proxy=$1 seconds=$2
-  container_lines "$((seconds + 60))" '.+' exec "$proxy" /usr/local/bin/haproxy-certificates report "$seconds" |
-    accept_message
-}
-END_OF_RUNTIME_FILE
-
 # ==== deploy/probe.sh =================================================================================================
 add_runtime_file deploy/probe.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2517,11 +1486,11 @@ add_runtime_file deploy/probe.sh <<'END_OF_RUNTIME_FILE'
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
+import common/capture common/files common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
-import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
-import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
-import host/adoptions deploy/encryption deploy/releases deploy/scripts deploy/session
+import host/facts host/inventory host/isolation host/records host/space host/takeover
+import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
+import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -2617,44 +1586,36 @@ run_probe_commands() {
 # share_answers ENTRY...: runs the queries that each fork would otherwise repeat. After an error, the forks repeat the
 # query and report that error.
 share_answers() {
-  if read_inventory; then
-    inspect_deployment
-  fi
-  [[ " $*" == *' service:'* ]] || return 0
-
-  import service/main job/main # only a release with services has these
-  read_own_addresses || true
-  find_cluster_blocks
-  snapshot_firewall
-  if owns; then
-    require_ownership
-    bridge_of "$first_name"
+  if [[ " $*" == *' service:'* ]]; then
+    import service/main job/main # only a release with services has these
+    read_facts
+  else
+    read_container_facts
   fi
 }
 
 # has_launched SCHEDULER: a launcher would wait a minute for a scheduler that this deployment has yet to start.
-has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-$1 ]]; }
+has_launched() {
+  local file=${layout[launched]/<deployment>/$present_name}
+  has_launch_tools && [[ -e ${file/<scheduler>/$1} ]]
+}
 
-# examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script in a process of its own, and prints its reports.
+# examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script, and prints its reports.
 examine() {
-  local status=0
-  collect run_with_json "${@:2}" || status=$?
+  local status
+  keep_status collect run_with_json "$work/tree" "${@:2}"
+  status=$REPLY
   print_examined "$1" "$status"
   if [[ $captured_reports == *'"needs_docker":true'* ]]; then
     probe_needs_docker=yes
   fi
 }
 
-# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in a fork. It must not be called from a condition,
-# where the script would ignore `set -e`.
+# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in the background.
 start_service_probe() {
   finish_service_probes "$((concurrent_probes - 1))"
-  (
-    stop_reports
-    set_script_name "${2##*/}"
-    # shellcheck source=/dev/null # generated for each service
-    source "$2" --json ${probe_runs_checks:+--checks} "${@:3}"
-  ) </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
+  become_script "$work/tree" "$2" ${probe_runs_checks:+--checks} "${@:3}" \
+    </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
   probed_services+=("$! $1")
   probed_names+=("$1")
 }
@@ -2686,18 +1647,18 @@ print_examined() {
 # --- Reports about the host ---
 
 report_files() {
-  local link file=$run_root/$present_name.drained
+  local link file=${layout[drained_servers]/<deployment>/$present_name}
   local -a linked=() unverified=() drained_servers=()
   if [[ $current -ef $HERD_RELEASE ]] && is_intact "$HERD_RELEASE"; then
     report_string action keep
   else
     report_string action update
   fi
-  for link in "$releases"/services/*; do
+  for link in "${path_of[deployed]%/*}"/*; do
     if [[ $link -ef $HERD_RELEASE ]]; then
       linked+=("${link##*/}")
     fi
-    if [[ -e $releases/unverified-${link##*/} ]]; then
+    if [[ -e ${path_of[unverified]/<service>/${link##*/}} ]]; then
       unverified+=("${link##*/}")
     fi
   done
@@ -2711,7 +1672,7 @@ report_files() {
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
   fi
-  if grep -qsx temporary -- "$drained_marker"; then
+  if has_contents "$drained_marker" temporary; then
     report_flag is_expected_back
   fi
   print_report files "$host"
@@ -2754,11 +1715,11 @@ report_containers() {
 
 # report_records SERVICE: adds the state that must follow a service or a job to another host.
 report_records() {
-  local file=$state_root/jobs/$1/last-success
+  local file=${path_of[jobs]/<service>/$1}/last-success
   if [[ -r $file ]]; then
     report_string last_success "$(<"$file")"
   fi
-  if [[ -e $owners/$deployment/kept-stopped/$1 ]]; then
+  if [[ -e ${path_of[kept_stopped]/<service>/$1} ]]; then
     report_flag is_kept_stopped
   fi
 }
@@ -2775,7 +1736,8 @@ report_volumes() {
       continue
     elif find_data "$name" "$storage"; then
       filled+=("$REPLY")
-    elif is_anonymous "$storage" && [[ -e $owners/$deployment/anonymous/$name ]]; then # those of jobs are not kept
+    elif is_anonymous "$storage" && [[ -e ${path_of[anonymous_volumes]/<service>/$name} ]]; then
+      # Those of jobs have no record, and are not kept.
       if has_files "${container[$id.mount.$number.source]}"; then
         filled+=("${container[$id.mount.$number.target]}")
       fi
@@ -2793,9 +1755,9 @@ check_isolation() {
 
 report_proxies() {
   local file proxy
-  for file in haproxy/*.cfg; do
+  for file in haproxy/*.routes; do
     proxy=${file#*/}
-    proxy=${proxy%.cfg}
+    proxy=${proxy%.routes}
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
     report_routes "$proxy"
@@ -2809,151 +1771,6 @@ report_proxies() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/proxy.sh =================================================================================================
-add_runtime_file deploy/proxy.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Checking the routes of the proxies on this host, before and after a reload.
-import common/lists common/messages common/paths common/report common/waiting
-import deploy/checks deploy/connections deploy/haproxy_api deploy/routes docker/answers docker/containers
-import host/inventory host/volume_files
-
-readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
-
-# postpone_for_proxy PROXY REASON: reports that a route is not ready for the update, and exits with status 3.
-postpone_for_proxy() {
-  local proxy=$1 reason=$2
-  report_string waiting "$reason"
-  print_report service "$proxy"
-  die "$waiting" "update postponed: $reason"
-}
-
-# print_excluded_hosts PROXY: prints the drained hosts; see maintenance.sh. Fails if the proxy, which can write to that
-# file, has replaced it with something else.
-print_excluded_hosts() {
-  local storage=$state_root/data/$1
-  has_entry "$storage/drained" || return 0
-  read_volume_file "$storage" drained '[A-Za-z0-9.-]+'
-}
-
-# --- Reloads ---
-
-# require_new_servers PROXY CONFIG: exits with status 3 if CONFIG would move a working route to servers of which none
-# accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
-require_new_servers() {
-  local proxy=$1 config=$2 backend targets route
-  local hint="to reload anyway, pass --skip-route-check=$proxy"
-  is_running_now "$proxy" || return 0
-  while read -r backend targets; do
-    if [[ -z $(print_listening "$targets") ]]; then
-      route=$(describe_route "$proxy/$backend")
-      postpone_for_proxy "$proxy" \
-        "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
-    fi
-  done < <(print_moved_routes "$proxy" "$config")
-}
-
-# print_moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each route that CONFIG moves to other servers.
-print_moved_routes() {
-  local proxy=$1 config=$2
-  awk "${runtime_files['deploy/moved_routes.awk']}" <(print_server_records "$proxy") "$config" | sort
-}
-
-# hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload.
-hand_over() {
-  local seconds=$1 proxy status
-  for proxy in "${@:2}"; do
-    is_running_now "$proxy" || continue
-    status=0
-    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v |
-      name_pending_routes "$proxy" || status=$?
-    # 126 and 127 mean that the image lacks the command, and therefore keeps no previous servers.
-    ((status == 0 || status == 126 || status == 127)) || return 1
-  done
-}
-
-# name_pending_routes PROXY: copies the output of `haproxy-start handover`, with routes in place of its backends.
-name_pending_routes() {
-  local proxy=$1 line entry
-  local -a entries
-  while IFS= read -r line; do
-    if [[ $line =~ health\ check\ of\ ([^\;]*)\; ]]; then
-      IFS=', ' read -ra entries <<<"${BASH_REMATCH[1]}"
-      for entry in "${entries[@]}"; do
-        echo "no new server has passed the health check of $(describe_route "$proxy/$entry")"
-      done | sort -u
-    else
-      printf '%s\n' "$line"
-    fi
-  done
-}
-
-# --- Routes without a healthy server ---
-
-# report_routes PROXY [SECONDS BACKEND...]: reports the routes that have no healthy server, after waiting up to SECONDS
-# for the BACKENDs to pass a new check. Reports nothing for a proxy that is stopped or does not respond.
-report_routes() {
-  local proxy=$1 list
-  local -a dead=() excluded=()
-  was_proxy_running "$proxy" || return 0
-  if (($# > 2)); then
-    await_new_checks "$@"
-  fi
-  wait_until 5 find_dead_routes "$proxy" || return 0
-  if [[ -n $REPLY ]]; then
-    mapfile -t dead <<<"$REPLY"
-  fi
-  if list=$(print_excluded_hosts "$proxy") && [[ -n $list ]]; then
-    mapfile -t excluded <<<"$list"
-  fi
-  report_list notes "${dead[@]}"
-  report_list drained "${excluded[@]}"
-  print_report routes "$proxy"
-}
-
-# was_proxy_running PROXY: like is_running_now, but uses the table of containers if this run has filled it.
-was_proxy_running() {
-  local proxy=$1
-  if [[ -n $has_inventory ]]; then
-    [[ ${container[${container_named[$proxy]-}.state]-} == running ]]
-  else
-    is_running_now "$proxy"
-  fi
-}
-
-# await_new_checks PROXY SECONDS BACKEND...: waits until the backends work, or until the timeout.
-await_new_checks() {
-  local proxy=$1 seconds=$2 interval
-  # The results of HAProxy may predate an update or a reload, so they count only after it has checked each server again.
-  locate_proxy_config "$proxy"
-  interval=$(awk "${runtime_files['deploy/check_interval.awk']}" "$REPLY")
-  # SECONDS may be about to advance, so one more keeps the wait from being shorter than the interval.
-  wait_until "$((interval < seconds ? interval + 1 : seconds))" confirm_routes "$proxy" "${@:3}" ||
-    wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
-}
-
-# are_routes_working PROXY BACKEND...
-are_routes_working() {
-  local proxy=$1 backend
-  local -a dead
-  find_dead_routes "$proxy" settled || return 1
-  mapfile -t dead <<<"$REPLY"
-  for backend in "${@:2}"; do
-    if is_listed "$backend" "${dead[@]}"; then
-      return 1
-    fi
-  done
-}
-
-# find_dead_routes PROXY [settled]: returns the backends without a healthy server in REPLY, one on each line. With
-# `settled`, a server that is being checked does not count as healthy. Fails if the proxy does not respond.
-find_dead_routes() {
-  local proxy=$1 settled=${2-}
-  REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
-    awk -v settled="$settled" "${runtime_files['deploy/dead_routes.awk']}" | sort) &&
-    ((${#REPLY} <= max_route_list_bytes))
-}
-END_OF_RUNTIME_FILE
-
 # ==== deploy/reboot.sh ================================================================================================
 add_runtime_file deploy/reboot.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2962,7 +1779,7 @@ add_runtime_file deploy/reboot.sh <<'END_OF_RUNTIME_FILE'
 import common/apt common/capture common/messages common/paths common/project deploy/lock
 
 # Where reinstall.sh assembles the installer. The new system does not have this directory.
-readonly reinstall_directory=$system_root/var/tmp/herd-reinstall
+readonly reinstall_directory=${path_of[reinstall]}
 
 # reboot_host [--upgrade]
 reboot_host() {
@@ -2992,7 +1809,7 @@ upgrade_all_packages() (
 # shut_down reboot|kexec: starts after a delay, so that the caller receives the result.
 shut_down() {
   local method=$1
-  touch -- "$run_root/$deployment.rebooting"
+  touch -- "${path_of[rebooting]}"
   systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s --setenv=SYSTEMCTL_SKIP_AUTO_KEXEC=1 \
     systemctl "$method"
 }
@@ -3001,7 +1818,7 @@ shut_down() {
 # Takes the lock again.
 confirm_reboot() {
   local owner=$1 expects_new_system=${2-}
-  [[ ! -e $run_root/$deployment.rebooting ]] || die "$waiting" "the host has not rebooted yet"
+  [[ ! -e ${path_of[rebooting]} ]] || die "$waiting" "the host has not rebooted yet"
   take_lock "$owner" ''
   if [[ $(systemctl list-jobs --no-legend) =~ \ (herd-"$deployment"-|docker\.service) ]]; then
     die "$waiting" "the services are starting"
@@ -3053,7 +1870,7 @@ check_reinstall() {
 # read_os SERVICE: prints the checksums of the image that a service on this boot server has published. Its link
 # `current` names a directory next to it; see stdlib/host/image/std/herd-image.sh.
 read_os() {
-  local storage=$state_root/data/$1 directory
+  local storage=${path_of[storage]/<service>/$1} directory
   { directory=$(readlink -- "$storage/current") &&
     read_volume_file "$storage" "$directory/SHA256SUMS" '# [[:print:]]*|[0-9a-f]{64}  [a-z.]+' >&"$report_fd"; } ||
     die "$failed" "$1 has not published an image"
@@ -3076,7 +1893,8 @@ fetch_os() {
 # download_os URL: writes the files of an image to the working directory.
 download_os() {
   curl --silent --show-error --fail --fail-early --noproxy '*' --connect-timeout 10 --speed-limit 1024 --speed-time 60 \
-    --remote-name-all "$1"/{vmlinuz,initrd.img,root.tar.zst}
+    --remote-name-all "$1"/{vmlinuz,initrd.img,root.tar.zst} |
+    perl -e "${runtime_files['common/download_progress.pl']}" vmlinuz initrd.img root.tar.zst >&2
 }
 
 # --- Starting the installer ---
@@ -3133,10 +1951,10 @@ require_installer_memory() {
 
 # archive_kept_files ARCHIVE
 archive_kept_files() {
-  local status=0 definitions=${state_root#"$system_root"/}/jobs/'*'/definition
+  local status=0 definitions=${path_of[jobs]/<service>/*}/definition
   local -a tar_options=(--file "$1" --directory "$system_root/" --numeric-owner --verbatim-files-from)
-  print_kept_state | tar --create "${tar_options[@]}" --exclude-caches --exclude="$definitions" --files-from - ||
-    status=$?
+  print_kept_state | tar --create "${tar_options[@]}" --exclude-caches --exclude="${definitions#"$system_root"/}" \
+    --files-from - || status=$?
   ((status <= 1)) || return "$status" # 1 means that a file has changed while tar was reading it
 
   print_user_files | sort -u | tar --append "${tar_options[@]}" --dereference --no-recursion --files-from -
@@ -3146,7 +1964,8 @@ archive_kept_files() {
 # run only once. A Nomad client that keeps its ID stays drained.
 print_kept_state() {
   local path
-  for path in "$system_root"/etc/ssh/ssh_host_* "$state_root"/{owners,volumes,data,jobs} \
+  for path in "$system_root"/etc/ssh/ssh_host_* "${path_of[version]}" "${path_of[records]%/*}" \
+    "${path_of[known_volumes]%/*}" "${path_of[storage]%/*}" "${path_of[jobs]%/*}" \
     "$system_root"/var/lib/nomad/client/{client,secret}-id; do
     if [[ -e $path ]] && is_erased "$path"; then
       printf '%s\n' "${path#"$system_root"/}"
@@ -3187,9 +2006,9 @@ add_runtime_file deploy/reinstall_blockers.sh <<'END_OF_RUNTIME_FILE'
 # The caller sends herd/install.sh, herd/settings.sh, and two lists: the `stateless` services, and the `task-paths` that
 # apps and jobs mount.
 import common/lists common/paths common/project common/this_host docker/containers docker/volumes
-import deploy/session host/data host/inventory host/records
+import deploy/session host/data host/inventory
 
-readonly os_file=$system_root/etc/herd/os # "IMAGE ID OWNER GENERATION", written by the installer
+readonly os_file=${path_of[os]} # "IMAGE ID OWNER GENERATION", written by the installer
 
 # The installer replaces the file systems of these directories.
 declare -gra system_mounts=("$system_root"{/,/tmp,/var,/var/{cache,lib,log,tmp}})
@@ -3221,7 +2040,9 @@ find_reinstall_blockers() {
 
 examine_other_deployments() {
   local file other
-  for file in "$owners"/*/history; do
+  local -a histories
+  list_files histories history
+  for file in "${histories[@]}"; do
     other=$(basename -- "${file%/*}")
     if [[ $other != "$deployment" ]]; then
       reinstall_blockers+=("it also belongs to $other, which would not be deployed again")
@@ -3261,7 +2082,7 @@ examine_mounted_path() {
 # The records also cover the services that have left this host.
 examine_recorded_volumes() {
   local file service_name name path
-  for file in "$owners/$deployment"/volumes/*; do
+  for file in "${path_of[volumes]%/*}"/*; do
     [[ -f $file ]] || continue
     service_name=${file##*/}
     while read -r name path; do
@@ -3278,7 +2099,7 @@ examine_recorded_volumes() {
 # receives. The name of the volume is `-` if it holds no data.
 is_carried_over() {
   local service_name=$1 name=$2 path=$3
-  [[ $path == "$state_root"/data/* ]] || return 1
+  [[ $path == "${path_of[storage]%/*}"/* ]] || return 1
   [[ $name == - ]] || grep -qxF -- "$service_name" "$work/stateless"
 }
 
@@ -3358,22 +2179,19 @@ END_OF_RUNTIME_FILE
 # ==== deploy/releases.sh ==============================================================================================
 add_runtime_file deploy/releases.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Releases: the versions of the generated files on this host. /var/lib/herd/releases/DEPLOYMENT has:
-#
-#   ID             a release, named after its checksums. /var/lib/herd/tree/DEPLOYMENT links to the current one.
-#   previous       a link to the release before the current one
-#   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
-#   former/NAME    a link to the release of the version before that
-#   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
-#   unverified-NAME  see verification.sh
-import common/files common/messages common/paths common/project deploy/session host/ownership common/flush
+# Releases: the versions of the generated files on this host. A release is named after its checksums. Each service has
+# a link to the release that last deployed it, so that a reboot starts that version. common/layout.txt lists the files.
+import common/files common/messages common/paths deploy/session host/ownership common/flush
+import docker/client host/space
 
-releases='' # that directory
+readonly short_of_space_percent=75
+
+releases='' # the directory that has them
 current=''  # the link to the current release
 
 locate_releases() {
-  releases=$state_root/releases/$deployment
-  current=$state_root/tree/$deployment
+  releases=${path_of[releases]}
+  current=${path_of[tree]}
 }
 
 # is_intact DIRECTORY: tests whether a directory has exactly the files that the caller has sent.
@@ -3383,28 +2201,34 @@ is_intact() {
     (cd "$directory" && exec sha256sum --status --check SHA256SUMS 2>/dev/null)
 }
 
+# Tests whether the images that failed deployments have left should go before new ones arrive, and not only afterwards.
+is_short_of_space() {
+  docker_setting DockerRootDir && measure_space "$REPLY" || return 0
+  is_used_to "$short_of_space_percent" bytes || is_used_to "$short_of_space_percent" inodes
+}
+
 # deliver RELEASE SERVICE...: installs the release and makes it current. The SERVICEs already match it.
 deliver() {
   local release=$releases/$1 name
   admit "${@:2}"
-  if [[ -e $current && -f $work/tree/images/gc.sh ]]; then
+  if [[ -e $current && -f $work/tree/images/gc.sh ]] && is_short_of_space; then
     bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
   fi
   claim
   protect_releases
-  mkdir -p -- "$releases"/{services,former} "${current%/*}"
+  mkdir -p -- "${path_of[deployed]%/*}" "${path_of[former_release]%/*}" "${current%/*}"
   if ! is_intact "$release"; then
     install_release "$release"
   fi
 
   if [[ ! $current -ef $release ]]; then
     if [[ -e $current ]]; then
-      replace_link "$(readlink -- "$current")" "$releases/previous"
+      replace_link "$(readlink -- "$current")" "${path_of[previous_release]}"
     fi
     replace_link "$release" "$current"
   fi
   for name in "${@:2}"; do
-    replace_link "$release" "$releases/services/$name"
+    replace_link "$release" "${path_of[deployed]/<service>/$name}"
   done
   flush_host_files
   remove_unused_releases
@@ -3414,23 +2238,22 @@ deliver() {
 # group `docker` has the rights of root anyway, and may run the scripts with --status. Containers do not pass through
 # these directories to reach their mounts.
 protect_releases() {
-  local -a closed=("$state_root"/{releases,data})
-  if [[ -d $state_root/first-boot ]]; then
-    closed+=("$state_root/first-boot")
+  local -a closed=("${releases%/*}" "${path_of[storage]%/*}")
+  if [[ -d ${path_of[first_boot]} ]]; then
+    closed+=("${path_of[first_boot]}")
   fi
-  mkdir -p -- "${closed[@]}"
-  chmod 0750 -- "${closed[@]}"
+  { mkdir -p -- "${closed[@]}" && chmod 0750 -- "${closed[@]}"; } || die "$failed" "cannot protect ${closed[*]}"
   chown -- :docker "${closed[@]}" 2>/dev/null || true # a new host gets that group after its first release
 }
 
 # install_release DIRECTORY
 install_release() {
-  rm -rf -- "$releases/new"
-  cp -a -- "$work/tree" "$releases/new"
-  is_intact "$releases/new" || die "$failed" "the delivered files do not match the manifest"
-  sync --file-system "$releases/new"
+  rm -rf -- "${path_of[new_release]}"
+  cp -a -- "$work/tree" "${path_of[new_release]}"
+  is_intact "${path_of[new_release]}" || die "$failed" "the delivered files do not match the manifest"
+  sync --file-system "${path_of[new_release]}"
   rm -rf -- "$1"
-  mv -T -- "$releases/new" "$1"
+  mv -T -- "${path_of[new_release]}" "$1"
 }
 
 remove_unused_releases() {
@@ -3444,16 +2267,96 @@ remove_unused_releases() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== deploy/requests.sh ==============================================================================================
+add_runtime_file deploy/requests.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The server of a session, which loads the runtime once and runs each request in a fork. remote/scripts/session.pl
+# starts it, and describes its input and its output.
+import common/capture common/paths common/project host/facts
+
+readonly session_directory=${generated_directory%/*}
+
+status_fd=''         # where the statuses of the requests go
+request=''           # "ID INPUT OUTPUT ERRORS"; empty at the end of the input
+request_arguments=() # DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+
+# serve_requests FUNCTION: calls the function with the arguments of each request. Returns at the end of the input, while
+# the running requests go on.
+serve_requests() {
+  local handler=$1
+  trap '' PIPE HUP
+  exec {status_fd}>&1
+  if [[ -e $generated_directory/runtime/service.sh ]]; then
+    import service/main job/main
+  fi
+
+  set +e # a failure must not end the server, and a condition would turn `set -e` off in the requests too
+  while read_request; do
+    if is_update_request; then
+      request=$(serve_updates "$handler")
+      [[ -n $request ]] || break
+      read_request_arguments
+    fi
+    answer_request "$handler" &
+  done
+}
+
+read_request() {
+  request='' # it has been served
+  read -r request && read_request_arguments
+}
+
+read_request_arguments() { mapfile -d '' request_arguments <"$session_directory/${request%% *}/arguments"; }
+
+is_update_request() { [[ ${request_arguments[4]-} == update ]]; }
+
+# serve_updates FUNCTION: serves this update and those that follow it, which share the facts about the host. Any other
+# operation may change those, so this must run in a subshell, and prints the first request that it has not served.
+serve_updates() {
+  local handler=$1
+  trap 'echo "$request"' EXIT
+  set_project "${request_arguments[@]:0:2}"
+  use_generated_directory "${path_of[releases]}/${request_arguments[5]}" || exit
+  while is_update_request; do
+    refresh_facts --for-update >&2 </dev/null
+    answer_request "$handler" &
+    read_request || exit
+  done
+}
+
+# answer_request FUNCTION: runs the request with its streams, and prints its status.
+answer_request() {
+  local handler=$1 id input output errors
+  read -r id input output errors <<<"$request"
+  exec <"$input" >"$output" 2>"$errors" || exit
+  # Scripts whose output is captured reach the caller here. It is a path, so that no daemon inherits the pipe.
+  export HERD_PROGRESS=/proc/$BASHPID/fd/2
+  keep_status run_request "$handler" "$session_directory/$id"
+  echo "$id $REPLY" >&"$status_fd"
+}
+
+# run_request FUNCTION DIRECTORY
+run_request() (
+  set -e
+  exec {status_fd}>&-
+  HERD_WORK=$2
+  if [[ -d $HERD_WORK/tree ]]; then
+    use_generated_directory "$HERD_WORK/tree"
+  fi
+  "$1" "${request_arguments[@]}"
+)
+END_OF_RUNTIME_FILE
+
 # ==== deploy/revision.sh ==============================================================================================
 add_runtime_file deploy/revision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # /var/lib/herd/owners/DEPLOYMENT/revision, which describes the checkout of the last deployment. See ancestry.sh.
-import common/files common/messages common/project common/report deploy/session host/ownership host/records
+import common/files common/messages common/paths common/report deploy/session host/ownership
 
 # Returns in REPLY the ID of this host's revision, or "" if it has none or a damaged one.
 revision_id() {
   local line=''
-  read -r line 2>/dev/null <"$owners/$present_name/revision" || true
+  read -r line 2>/dev/null <"${layout[revision]/<deployment>/$present_name}" || true
   REPLY=''
   if [[ $line =~ ^id\ ([0-9a-f]{12})$ ]]; then
     REPLY=${BASH_REMATCH[1]}
@@ -3462,9 +2365,8 @@ revision_id() {
 
 # read_revision SERVICE...: prints the revision, which may be that of the conflicting owner.
 read_revision() {
-  allow_take_over
-  admit "$@"
-  print_files "$owners/$present_name/revision" >&"$report_fd"
+  admit_to_read "$@"
+  print_files "${layout[revision]/<deployment>/$present_name}" >&"$report_fd"
 }
 
 # Installs the caller's file `revision`, and fails if that was made without knowing the present one. Does nothing before
@@ -3479,96 +2381,8 @@ store_revision() (
     die "$could_not_run" "another deployment has changed this host since this one started; $run_again"
   fi
   umask 077
-  write_durably "$owners/$deployment/revision" 0600 "$(<"$next")"
+  write_durably "${path_of[revision]}" 0600 "$(<"$next")"
 )
-END_OF_RUNTIME_FILE
-
-# ==== deploy/routes.sh ================================================================================================
-add_runtime_file deploy/routes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Routes as the configuration files of the proxies describe them.
-#
-# A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
-# own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
-# deployment, after the service has been updated.
-import common/files common/paths deploy/drain_files
-
-# locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
-locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
-
-# print_route_from FILE SERVER
-print_route_from() {
-  local file=$1 backend name
-  IFS=/ read -r _ backend name <<<"$2"
-  awk -v backend="$backend" -v name="$name" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && ($1 == "http-check" || $1 == "server" && $2 == name)' "$file"
-}
-
-# print_present_route SERVER
-print_present_route() {
-  local server=$1
-  locate_proxy_config "${server%%/*}"
-  print_route_from "$REPLY" "$server"
-}
-
-# print_next_route SERVER: prints the present route if the deployment does not change the proxy.
-print_next_route() {
-  local server=$1
-  local file=$next_routes/${server%%/*}.cfg
-  if [[ -f $file ]]; then
-    print_route_from "$file" "$server"
-  else
-    print_present_route "$server"
-  fi
-}
-
-# is_route_changing SERVER: tests whether the next route differs from the present one.
-is_route_changing() { [[ $(print_present_route "$1") != "$(print_next_route "$1")" ]]; }
-
-# is_route_moving SERVER NEXT_MAP: tests whether its backend leads to none of the services that it has in NEXT_MAP. The
-# server then has the name of one of those, but belongs to another service until the proxy is reloaded.
-is_route_moving() {
-  local next_map=$2 proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  [[ -f $next_map && -f ${REPLY%.cfg}.map ]] || return 1
-  awk -v backend="$backend" "${runtime_files['deploy/moving_backend.awk']}" "${REPLY%.cfg}.map" "$next_map"
-}
-
-# is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.
-is_sticky_server() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  awk -v backend="$backend" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && $1 == "cookie" { found = 1 }
-    END { exit !found }' "$REPLY"
-}
-
-# print_drain_seconds SERVER: prints the `timeouts.drain` of its route, or nothing if that is not set. If the deployment
-# changes it, the longer time applies.
-print_drain_seconds() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  locate_proxy_config "$proxy"
-  print_files "$REPLY" "$next_routes/$proxy.cfg" | awk -v backend="$backend" '
-    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && /^  # drain-seconds [0-9]+$/ && (longest == "" || $3 > longest) { longest = $3 }
-    END { print longest }'
-}
-
-# print_route_address ROUTE: prints the server's ADDRESS:PORT, or nothing if the route has no such server.
-print_route_address() { awk '$1 == "server" { print $3 }' <<<"$1"; }
-
-# print_check_address ROUTE: prints the ADDRESS:PORT of the health check. The option `port` overrides the server's port.
-print_check_address() {
-  awk '$1 == "server" {
-    for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3)
-    print $3
-  }' <<<"$1"
-}
 END_OF_RUNTIME_FILE
 
 # ==== deploy/run_deployed.sh ==========================================================================================
@@ -3591,24 +2405,26 @@ add_runtime_file deploy/scripts.sh <<'END_OF_RUNTIME_FILE'
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries common/flush deploy/proxy deploy/releases deploy/session docker/containers docker/flush
-import docker/receive host/inventory host/moved_names host/ownership
-
-# run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
-run_with_json() { bash "$1" --json "${@:2}"; }
+import common/entries deploy/forks proxy/health deploy/releases deploy/session docker/containers
+import docker/arrivals docker/flush docker/receive host/inventory host/moved_names host/ownership
 
 # run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
 run_script() {
-  local release=$1 script=$2 runner=run_with_json
-  case $script in
-    images/gc.sh) runner=as_log ;;
-    slaves/*/provision.sh)
-      admit agent:
-      claim agent:
-      ;;
-  esac
-  HERD_RELEASE=$release capture "$runner" "$release/$script" "${@:3}"
+  local release=$1 script=$2 status
+  if [[ $script == slaves/*/provision.sh ]]; then
+    admit agent:
+    claim agent:
+  fi
+  HERD_RELEASE=$release keep_status capture run_with_json "$release" "${@:2}"
+  status=$REPLY
+  if [[ $script == machines/*/prepare.sh ]]; then
+    protect_releases # the group `docker` may be new
+  fi
+  return "$status"
 }
+
+# collect_images RELEASE: removes the images that are no longer used.
+collect_images() { HERD_RELEASE=$1 capture as_log bash "$1/images/gc.sh"; }
 
 # --- Services ---
 
@@ -3628,16 +2444,16 @@ print_start_order() {
 # update_service RELEASE SERVICE [OPTION...]: runs the script of a service. If it succeeds, services/SERVICE then links
 # to RELEASE, and former/SERVICE to the release that had deployed the service before.
 update_service() {
-  local release=$1 name=$2 deployed status=0
+  local release=$1 name=$2 deployed status
   admit "$name"
-  protect_releases
-  if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
-    require_new_servers "$name" "$release/haproxy/$name.cfg"
+  if [[ -f $release/haproxy/$name.routes ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
+    require_new_servers "$name" "$release/haproxy/$name.routes"
   fi
-  deployed=$(readlink -- "$releases/services/$name") || deployed=$release
+  deployed=$(readlink -- "${path_of[deployed]/<service>/$name}") || deployed=$release
   forget_moved_names "$name" "$release"
 
-  run_script "$release" "core/$name.sh" "${@:3}" || status=$?
+  keep_status run_script "$release" "core/$name.sh" "${@:3}"
+  status=$REPLY
   if ((status == failed)) && [[ $deployed != "$release" ]] && has_new_secrets "$deployed" "$name"; then
     # Other services may already have stopped accepting the previous secrets. If the new ones fail too, this rolls back.
     echo "deploying the previous version of $name with the new secrets" >&2
@@ -3645,18 +2461,18 @@ update_service() {
   fi
   ((status == 0)) || return "$status"
 
-  mkdir -p -- "$releases/former"
-  replace_link "$deployed" "$releases/former/$name"
-  replace_link "$release" "$releases/services/$name"
-  sync -- "$releases/services"
+  make_directory "${path_of[former_release]%/*}"
+  replace_link "$deployed" "${path_of[former_release]/<service>/$name}"
+  replace_link "$release" "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
 }
 
 # has_new_secrets RELEASE SERVICE: tests whether a service has a copy of a delivered secret with another value. A job
 # has nothing running to repair.
 has_new_secrets() {
   local release=$1 name=$2 copy delivered
-  [[ -e $release/core/$name.sh && ! -e $state_root/jobs/$name/definition ]] || return 1
-  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do
+  [[ -e $release/core/$name.sh && ! -e ${path_of[jobs]/<service>/$name}/definition ]] || return 1
+  for copy in "${path_of[secrets]/<service>/$name}"/* "${path_of['env-secrets']/<service>/$name}"/*; do
     delivered=$work/secrets/${copy##*/}
     if [[ -f $copy && -f $delivered ]] && ! cmp --silent -- "$copy" "$delivered"; then
       return 0
@@ -3668,14 +2484,15 @@ has_new_secrets() {
 # run_earlier_version RELEASE SERVICE [OPTION...]: prints only the log, because the report describes another version.
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
-  for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
+  # The source may no longer have each of its secrets.
+  for copy in "${path_of['env-secrets']/<service>/$name}"/* "${path_of[secrets]/<service>/$name}"/*; do
     if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]] && ! cp -- "$copy" "$work/secrets/"; then
       log_error "cannot copy the secret ${copy##*/}, so the previous version of $name was not deployed"
       return "$failed"
     fi
   done
   begin_capture "$work" # to redact those too
-  HERD_RELEASE=$release collect run_with_json "$release/core/$name.sh" "${@:3}" || status=$?
+  HERD_RELEASE=$release collect run_with_json "$release" "core/$name.sh" "${@:3}" || status=$?
   printf %s "$captured_log" >&2 || true
   return "$status"
 }
@@ -3684,18 +2501,18 @@ run_earlier_version() {
 revert_service() {
   local release=$1 name=$2 former
   admit "$name"
-  former=$(readlink -e -- "$releases/former/$name") || true
+  former=$(readlink -e -- "${path_of[former_release]/<service>/$name}") || true
   [[ -n $former && ! $former -ef $release ]] || die "$could_not_run" "this host has no other version of $name"
   run_earlier_version "$former" "${@:2}"
-  replace_link "$former" "$releases/services/$name"
-  sync -- "$releases/services"
+  replace_link "$former" "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
 }
 
 # run_deployed RELEASE SERVICE [OPTION...]: runs the script that last deployed a service, whichever release that is in.
 run_deployed() {
   local name=$2 deployed
   admit "$name"
-  deployed=$(readlink -e -- "$releases/services/$name") ||
+  deployed=$(readlink -e -- "${path_of[deployed]/<service>/$name}") ||
     die "$could_not_run" "$name has not been deployed to this host"
   run_script "$deployed" "core/$name.sh" "${@:3}"
 }
@@ -3703,7 +2520,7 @@ run_deployed() {
 # report_member RELEASE_ID SERVICE: reports the state of a service for the built-in gate.
 report_member() {
   local name=$2 deployed
-  deployed=$(readlink -e -- "$releases/services/$name") || deployed=$releases/$1
+  deployed=$(readlink -e -- "${path_of[deployed]/<service>/$name}") || deployed=$releases/$1
   [[ -e $deployed/core/$name.sh ]] || die "$could_not_run" "$name has not been deployed to this host"
   run_script "$deployed" "core/$name.sh" --status
 }
@@ -3723,8 +2540,8 @@ stop_service() {
 # withdraw_service SERVICE: undoes the start of a service that was not running. The boot unit then skips it.
 withdraw_service() {
   local name=$1
-  rm -f -- "$releases/services/$name"
-  sync -- "$releases/services"
+  rm -f -- "${path_of[deployed]/<service>/$name}"
+  sync -- "${path_of[deployed]%/*}"
   if find_own_container "$name"; then
     stop_for_good "$name"
   fi
@@ -3753,51 +2570,59 @@ remove_service() {
     script=core/herd.retire.sh
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
-  rm -f -- "$releases"/{services/,former/,unverified-}"$name"
-  flush_host_files
 }
 
-# pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
-# database with its OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
+# pull_for_services RELEASE [SERVICE [--image=REFERENCE...] [OPTION...]]...: fetches their images, and then repeats the
+# dry run of each database with its OPTIONs. The probe could not see the version of a missing image, and no service has
+# changed yet. The REFERENCEs are all images that the service lacks.
 pull_for_services() {
-  local release=$1 name word
-  local -a names=() words
+  local release=$1 name word databases
+  local -a scripts=() words
   shift
+  pull_once_each "$release" "$@" || return
   for word in "$@"; do
     if [[ $word != -* ]]; then
-      names+=("$word")
+      scripts+=("$release/core/$word.sh")
     fi
   done
-  pull_once_each "$release" "${names[@]}" || return
-  for name in "${names[@]}"; do
+  databases=$(grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
+
+  while (($# > 0)); do
+    name=$1 words=()
     shift
-    words=()
     while [[ ${1-} == -* ]]; do
-      words+=("$1")
+      if [[ $1 != --image=* ]]; then
+        words+=("$1")
+      fi
       shift
     done
-    if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
+    if [[ $databases == *"/core/$name.sh"* ]]; then
       run_script "$release" "core/$name.sh" --dry-run "${words[@]}" || return
     fi
   done
 }
 
-# pull_once_each RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
+# pull_once_each RELEASE [SERVICE [WORD...]]...: takes the same arguments, and fetches the images. Skips a service if it
+# has REFERENCEs, and all of them have been attempted.
 pull_once_each() {
-  local release=$1 name needed line has_new_image status=0
+  local release=$1 name has_references has_new_image status=0
   local -A is_attempted=()
-  for name in "${@:2}"; do
-    # If this fails, --pull reports why.
-    needed=$(bash "$release/core/$name.sh" --images 2>/dev/null </dev/null) || needed=''
-    has_new_image=''
-    while read -r line; do
-      if [[ -z ${is_attempted[$line]-} ]]; then
-        is_attempted[$line]=yes
-        has_new_image=yes
+  shift
+  while (($# > 0)); do
+    name=$1 has_references='' has_new_image=''
+    shift
+    while [[ ${1-} == -* ]]; do
+      if [[ $1 == --image=* ]]; then
+        has_references=yes
+        if [[ -z ${is_attempted[$1]-} ]]; then
+          is_attempted[$1]=yes
+          has_new_image=yes
+        fi
       fi
-    done <<<"${needed:-$name}"
+      shift
+    done
 
-    if [[ -n $has_new_image ]]; then
+    if [[ -z $has_references || -n $has_new_image ]]; then
       run_script "$release" "core/$name.sh" --pull || status=$?
     fi
   done
@@ -3808,7 +2633,7 @@ pull_once_each() {
 
 # run_deployed_job JOB [--dry-run] [-- ARGUMENT...]: runs a job, if its deployed files match the caller's SHA256SUMS.
 run_deployed_job() {
-  local name=$1 deployed=$releases/services/$1
+  local name=$1 deployed=${path_of[deployed]/<service>/$1}
   (cd "$deployed" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
     die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $name\` first"
   capture as_log "$deployed/core/$name.sh" --run "${@:2}"
@@ -3833,9 +2658,9 @@ launch() {
       die "$failed" "failed to install curl and jq: $(tail -n 1 <<<"${captured_log%$'\n'}")"
   fi
   if (($# > 2)); then
-    HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"
+    HERD_RELEASE=$release capture_with_progress run_with_json "$release" "${@:3}"
   fi
-  touch -- "$releases/launched-$scheduler"
+  touch -- "${path_of[launched]/<scheduler>/$scheduler}"
 }
 
 # --- Images that the caller sends ---
@@ -3844,10 +2669,20 @@ launch() {
 load_sent_image() { receive_images fetch docker load --quiet; }
 
 # count_layers DIGEST...: prints the number of these layers, from the bottom up, that an image on this host starts with.
+# An image that a power failure may have damaged does not count, because the load removes it first.
 count_layers() {
-  local chains count=$#
-  chains=$(docker image ls --all --quiet --no-trunc | sort -u |
-    xargs -r docker image inspect --format '={{join .RootFS.Layers " "}}') || true
+  local listing id chains='' count=$#
+  local -a ids=()
+  listing=$(docker image ls --all --quiet --no-trunc) || true
+  for id in $listing; do
+    if ! may_be_damaged image "$id"; then
+      ids+=("$id")
+    fi
+  done
+  if ((${#ids[@]} > 0)); then
+    chains=$(docker image inspect --format '={{join .RootFS.Layers " "}}' "${ids[@]}") || true
+  fi
+
   until ((count == 0)) || [[ $chains == *"=${*:1:count}"* ]]; do
     count=$((count - 1))
   done
@@ -3855,95 +2690,12 @@ count_layers() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== deploy/send_checks.sh ===========================================================================================
-add_runtime_file deploy/send_checks.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=sh
-# Runs in the container of a proxy, and sends each CHECK of its input; see checks.sh. Prints one line for each: the
-# HTTP status, 200 for an accepted connection, or 000 for a failure. The timeout is HAProxy's `timeout check`.
-while read -r _ target scheme path host_header _; do
-  version=''
-  if [ "$scheme" = h2c ]; then
-    scheme=http version=--http2-prior-knowledge
-  fi
-
-  if [ -z "$scheme" ]; then
-    socat -u /dev/null "TCP:$target,connect-timeout=3" && code=200
-  else
-    code=$(curl --silent --insecure --globoff --path-as-is --noproxy '*' --connect-timeout 3 --max-time 10 \
-      --header User-Agent: --header Accept: --output /dev/null --write-out '%{http_code}' \
-      --header "Host: $host_header" ${version:+"$version"} "$scheme://$target$path")
-  fi || code=000
-  echo "$code"
-done
-END_OF_RUNTIME_FILE
-
-# ==== deploy/server_checks.awk ========================================================================================
-add_runtime_file deploy/server_checks.awk <<'END_OF_RUNTIME_FILE'
-# Prints the CHECK of each server whose `state` is `up` or `down`; see checks.sh. The input is the configuration of a
-# proxy, and then its response to `show servers state`.
-#
-# The result of such a check replaces that of HAProxy, so a backend is omitted if any setting could make the two differ,
-# such as TLS, credentials, an expected string, a `rise` above 1, or a raw line.
-
-# --- The configuration ---
-
-FNR == NR {
-  gsub(/'/, "")
-  if (/^[a-z]/) section = ($1 == "backend" ? $2 : "section " $1)
-
-  if (/^  http-check send meth GET uri [^ "\\]+ ver HTTP\/1.1 hdr Host [^ "\\%]+$/ && !(section in request)) {
-    request[section] = $6 " " $11
-  } else if (/^  http-check expect status [-0-9,]+$/ && !(section in statuses)) {
-    statuses[section] = $4
-  } else if (/^  option httpchk$/ && section != "section defaults") {
-    is_http[section]
-  } else if ($1 ~ /^(default-)?server(-template)?$/) {
-    if (/ rise ([02-9]|1[0-9])/ || !has_plain_options()) is_special[section]
-  } else if ($1 != "#" && ($1 " " $2) ~ /chk|check|^source / && $0 != "  timeout check 10s") {
-    is_special[section]
-  }
-  next
-}
-
-# Tests whether each option of a server leaves the request of its check as it is.
-function has_plain_options(    i) {
-  for (i = ($1 == "default-server" ? 2 : $1 == "server" ? 4 : 5); i <= NF; ++i) {
-    if ($i ~ /^(port|weight|(fast|down)?inter|fall|rise|on-marked-down|resolvers|resolve-prefer|init-addr)$/) ++i
-    else if ($i != "check" && $i != "disabled") return 0
-  }
-  return 1
-}
-
-# --- The running proxy, which is untrusted. Source: HAProxy's management guide, section 9.3 ---
-
-{
-  backend = $2
-  is_up = $6 == 2
-  is_ready = $7 == 0 || $7 == 4 # 4 only records that the configuration has `disabled`
-  is_draining = $7 == 8
-  has_passed = $12 == 3
-  is_being_checked = $14 % 2 # that check may have reached the previous container, and its result would follow ours
-  port = $22 > 0 ? $22 : $19
-  target = ($5 ~ /:/ ? "[" $5 "]" : $5) ":" port
-}
-
-backend in is_special || "section defaults" in is_special { next }
-
-(backend in is_http) != (backend in request && backend in statuses) { next }
-
-(backend "/" $4) !~ /^[A-Za-z0-9_.:-]+\/[A-Za-z0-9_.:-]+$/ || target !~ /^([0-9.]+|\[[0-9a-f:]+\]):[0-9]+$/ { next }
-
-state == "up" && is_up && is_ready && has_passed || state == "down" && !is_up && is_draining && !is_being_checked {
-  print backend "/" $4, target (backend in is_http ? " http " request[backend] " " statuses[backend] : "")
-}
-END_OF_RUNTIME_FILE
-
 # ==== deploy/session.sh ===============================================================================================
 add_runtime_file deploy/session.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What all operations of machines/deploy.sh share: its arguments, and the check that the deployment may use this host.
-import common/capture common/messages common/project common/report common/this_host
-import host/conflicts host/ownership host/records host/takeover
+import common/capture common/messages common/paths common/project common/report common/this_host
+import host/conflicts host/ownership host/takeover
 
 # Exit statuses in addition to those of the other scripts.
 readonly locked=4  # another deployment holds the lock
@@ -3951,7 +2703,7 @@ readonly foreign=5 # the host belongs to another deployment
 
 # The caller's private directory. It has tree/, with this script and other generated files, and may have secrets/. A
 # caller whose tree/ is a link names the directory in HERD_WORK.
-readonly work=${HERD_WORK:-${generated_directory%/*}}
+work=''
 
 token=''          # identifies the caller's run
 taking_over=''    # `yes` if the caller may take the host over
@@ -3960,11 +2712,12 @@ drained_marker='' # the file that exists while the host is drained
 
 # begin_session DEPLOYMENT IDENTITY HOST TOKEN: sets the variables above, and the environment of the scripts that run.
 begin_session() {
+  work=${HERD_WORK:-${generated_directory%/*}}
   set_project "$1" "$2"
   set_host "${3,,}"
   token=$4
   present_name=$deployment
-  drained_marker=$owners/$deployment/drained
+  drained_marker=${path_of[drained_host]}
 
   umask 022
   trap '' PIPE HUP # a step finishes even if the connection is lost
@@ -3992,6 +2745,14 @@ admit() {
   [[ -n $taking_over ]] || refuse "$conflict"
   if ((${#other_owners[@]} > 0)); then
     present_name=${!other_owners[*]} # there is only one
+  fi
+}
+
+# admit_to_read SERVICE...: like `admit`, for reading the records of a deployment that this one may take over.
+admit_to_read() {
+  if ! owns "$@"; then
+    allow_take_over
+    admit "$@"
   fi
 }
 
@@ -4062,6 +2823,41 @@ printf '\n%s\n' herd:following # the last line may be incomplete
 exec docker logs --timestamps --since="$now" --follow "$service"
 END_OF_RUNTIME_FILE
 
+# ==== deploy/traffic.sh ===============================================================================================
+add_runtime_file deploy/traffic.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The operations about proxies and drained hosts that need the caller's files or the releases. proxy/ has the others.
+import common/paths deploy/session docker/containers host/inventory host/ownership host/records
+import proxy/drain proxy/moving_routes proxy/routes
+
+# drain_for_caller ARG...: runs drain_servers with the next routes that the caller has sent.
+drain_for_caller() { drain_servers "$work/haproxy" "$@"; }
+
+# Reports the routes of each proxy of this deployment that runs or starts at boot, even if it is no longer declared.
+report_route_tables() {
+  local id name
+  for id in "${!service_of[@]}"; do
+    name=${service_of[$id]}
+    locate_present_table "$name"
+    [[ ${container[$id.name]} == "$name" && -f $REPLY ]] || continue
+    if is_running_state "${container[$id.state]}" || [[ -e ${path_of[deployed]/<service>/$name} ]]; then
+      report_route_table "$name" "$REPLY"
+    fi
+  done
+}
+
+# mark_host drained|temporary|serving: `temporary` drains a host that is expected back, as for a reboot.
+mark_host() {
+  if [[ $1 == serving ]]; then
+    rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
+  elif [[ $1 == drained ]]; then
+    claim && write_record "${path_of[drained_host]}"
+  elif [[ ! -e $drained_marker ]]; then
+    claim && write_record "${path_of[drained_host]}" temporary
+  fi
+}
+END_OF_RUNTIME_FILE
+
 # ==== deploy/transfer.sh ==============================================================================================
 add_runtime_file deploy/transfer.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -4116,7 +2912,7 @@ expect_volume() {
 
 # send_volume STORAGE: serves it for reading, on the standard input and output.
 send_volume() {
-  local config=$run_root/rsyncd.conf
+  local config=${path_of[rsync_config]}
   directory_of "$1"
   # rsyncd.conf has no quotes, but it expands variables.
   printf '%s\n' 'reverse lookup = no' '[volume]' 'path = %HERD_VOLUME%' 'read only = yes' 'use chroot = yes' \
@@ -4225,21 +3021,21 @@ END_OF_RUNTIME_FILE
 
 # ==== deploy/transfer_progress.pl =====================================================================================
 add_runtime_file deploy/transfer_progress.pl <<'END_OF_RUNTIME_FILE'
-# Copies the output of `rsync --info=progress2`, with a line "PERCENT%" instead of its progress whenever that changes.
-# rsync reports after every file, and ends such a report with a carriage return. A line may come from another host, so
-# this keeps only the end of a long one.
+# Copies the output of `rsync --info=progress2`, with a line "BYTES PERCENT%" instead of its progress, at most once a
+# second. rsync reports after every file, and ends such a report with a carriage return. A line may come from another
+# host, so this keeps only the end of a long one.
 use strict;
 use warnings;
 
 $| = 1;
-my ($rest, $percent) = ('', -1);
+my ($rest, $shown_at) = ('', 0);
 while (sysread STDIN, my $chunk, 65536) {
   my @lines = split /[\r\n]/, $rest . $chunk, -1;
   $rest = substr pop(@lines), -4096;
   for my $line (@lines) {
-    if ($line =~ /^\s*\d+\s+(\d+)%/) {
-      print "$1%\n" if $1 != $percent;
-      $percent = $1;
+    if ($line =~ /^\s*(\d+)\s+(\d+)%/) {
+      print "$1 $2%\n" if time != $shown_at;
+      $shown_at = time;
     } elsif ($line ne '') {
       print "$line\n";
     }
@@ -4250,8 +3046,8 @@ END_OF_RUNTIME_FILE
 # ==== deploy/tunnel_mtu.pl ============================================================================================
 add_runtime_file deploy/tunnel_mtu.pl <<'END_OF_RUNTIME_FILE'
 # tunnel_mtu.pl INTERFACE OWN_ADDRESS MTU PEER_ADDRESS...: prints "PEER_ADDRESS SIZE" for each peer that answers ICMP
-# echo requests of SIZE bytes through the interface, but none of MTU bytes. One that answers none is left out, because
-# its firewall may drop them. Needs root.
+# echo requests of SIZE bytes through the interface, but none of MTU bytes. SIZE is 0 if it answers none at all.
+# Needs root.
 #
 # The socket is bound to the interface, so this works before the routes exist. Every Debian system has perl-base, but
 # not ping. Source: raw(7), and RFC 792.
@@ -4315,7 +3111,7 @@ for my $peer (pending_peers()) {
   receive_replies(0);
 }
 receive_replies(1);
-print "$_ $largest{$_}\n" for grep { $largest{$_} > 0 } pending_peers();
+print "$_ $largest{$_}\n" for pending_peers();
 END_OF_RUNTIME_FILE
 
 # ==== deploy/usage.sh =================================================================================================
@@ -4368,8 +3164,9 @@ add_runtime_file deploy/verification.sh <<'END_OF_RUNTIME_FILE'
 #
 # A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
 # service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
-import common/capture common/lists common/messages common/report common/waiting docker/containers
-import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
+import common/capture common/lists common/messages common/paths common/report common/waiting
+import deploy/releases deploy/scripts deploy/session
+import proxy/haproxy_api proxy/health proxy/outcomes proxy/route_table proxy/routes
 
 new_failures='' # the result of has_no_new_failure
 
@@ -4377,7 +3174,7 @@ new_failures='' # the result of has_no_new_failure
 note_failures() {
   local name
   for name in "$@"; do
-    [[ -e $releases/services/$name ]] || continue
+    [[ -e ${path_of[deployed]/<service>/$name} ]] || continue
     {
       print_failures check_deployed_service "$name" || true # the update may repair it
       if is_running_proxy "$name"; then
@@ -4395,11 +3192,11 @@ verify_services() {
       print_certificate_problems "$name" "$seconds" >/dev/null || true # waits for the first orders
     fi
     if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
-      printf %s "$new_failures" >>"$releases/unverified-$name"
-      sync -- "$releases/unverified-$name" "$releases"
+      printf %s "$new_failures" >>"${path_of[unverified]/<service>/$name}"
+      sync -- "${path_of[unverified]/<service>/$name}" "$releases"
       die_of_new_failures "$name"
     fi
-    rm -f -- "$releases/unverified-$name"
+    rm -f -- "${path_of[unverified]/<service>/$name}"
   done
 }
 
@@ -4420,20 +3217,10 @@ verify_routes() {
   done
 }
 
-# forget_dead_routes PROXY...: lets verify_routes judge the routes that had no healthy server before this run.
-forget_dead_routes() {
-  local proxy
-  for proxy in "$@"; do
-    if [[ -e $work/failures.$proxy ]]; then
-      sed -i '/,"name":"route",/d' -- "$work/failures.$proxy"
-    fi
-  done
-}
-
 # --- Running the checks ---
 
 # is_running_proxy SERVICE
-is_running_proxy() { [[ -f $work/tree/haproxy/$1.cfg ]] && is_running_now "$1"; }
+is_running_proxy() { [[ -f $work/tree/haproxy/$1.routes ]] && is_proxy_up "$1"; }
 
 # check_deployed_service SERVICE
 check_deployed_service() {
@@ -4446,14 +3233,19 @@ check_deployed_service() {
 
 # print_expected_backends PROXY BACKEND EXCUSED: prints those that must work, among all if BACKEND is empty.
 print_expected_backends() {
-  local proxy=$1 only=$2 excused=$3 backend
-  locate_proxy_config "$proxy"
-  while read -r backend; do
+  local proxy=$1 only=$2 excused=$3 table backend
+  local -a backends
+  locate_present_table "$proxy"
+  table=$REPLY
+  list_rows "$table" route backends
+  for backend in "${backends[@]}"; do
+    find_field "$table" route "$backend" label
+    has_field "$table" pattern "$REPLY" backend || continue # it comes from raw lines
     [[ ${only:-$backend} == "$backend" && ,$excused, != *",$proxy/$backend,"* ]] || continue
     if ! has_failed_before "$proxy" "\"name\":\"route\",\"subject\":\"$backend\""; then
       echo "$backend"
     fi
-  done < <(awk '$1 == "#" && $2 == "route" && !seen[$4]++ { print $4 }' "${REPLY%.cfg}.map")
+  done
 }
 
 # check_backends PROXY EXCUSED BACKEND...: works like check_routes for some backends, without the excused hosts.
@@ -4485,7 +3277,7 @@ print_failures() {
 # has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.
 has_failed_before() {
   local name=$1 check=$2,\"failed\":true
-  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "$releases/unverified-$name"
+  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "${path_of[unverified]/<service>/$name}"
 }
 
 # has_no_new_failure SERVICE COMMAND...: sets `new_failures`, and tests whether that is empty and the checks could run.

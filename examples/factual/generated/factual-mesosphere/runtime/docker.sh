@@ -61,8 +61,8 @@ add_runtime_file docker/arrivals.sh <<'END_OF_RUNTIME_FILE'
 # An arrival without the second file was cut off. Whatever Docker has gained since its start may have empty files.
 import common/paths
 
-readonly arrivals=$state_root/arrivals
-readonly present_arrivals=$run_root/arrivals
+readonly arrivals=${path_of[arrivals]}
+readonly present_arrivals=${path_of[present_arrivals]}
 
 # list_arrivals all|cut-off ARRAY_NAME: fills an array with the names of those arrivals. Fails if there are none.
 list_arrivals() {
@@ -86,6 +86,103 @@ may_be_damaged() {
     grep -qsxF -- "$line" "$arrivals/$name" || return 0
   done
   return 1
+}
+END_OF_RUNTIME_FILE
+
+# ==== docker/build_cache.sh ===========================================================================================
+add_runtime_file docker/build_cache.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Reading a build cache, and deleting single records from it. BUILDER is `buildkit`, `legacy` or `buildah`. The records
+# of the legacy builder are Docker's unnamed images, and those of buildah are the images in its own store.
+#
+# No builder stores who has made a record, so images/cache.sh keeps a ledger. It consists of the labels of an empty
+# volume, where each machine that builds in this engine finds it.
+import docker/client
+
+# The results of list_cache_records, by the ID of the record.
+declare -gA cache_uses=()         # grows with each build that uses it; always 0 for an image
+declare -gA cache_descriptions=() # the step that has made it; empty for an image
+busy_cache_records=''             # the sorted IDs of those that running builds hold
+
+# list_cache_records BUILDER|buildx: sets the variables above. The plugin buildx lists the records of BuildKit without
+# measuring all volumes, which can take long.
+list_cache_records() {
+  local lister=$1 listing
+  local -a busy=()
+  case $lister in
+    buildx) listing=$(DOCKER_BUILDKIT=1 timeout 60 docker builder du --verbose) ;;
+    buildkit) listing=$(timeout 60 docker system df --verbose --format "${runtime_files['docker/cache.template']}") ;;
+    legacy) listing=$(docker image ls --all --format '{{if eq .Repository "<none>"}}ID: {{.ID}}{{end}}') ;;
+    buildah) listing=$(buildah images --all --format 'ID: {{printf "%.11s" .ID}}') ;; # as in the log of version 1.28
+  esac || return
+
+  local field value id=''
+  cache_uses=() cache_descriptions=()
+  while IFS=: read -r field value; do
+    value=${value#"${value%%[![:space:]]*}"}
+    if [[ $field == ID && $value =~ ^([a-z0-9]{11,})\*?$ ]]; then
+      id=${BASH_REMATCH[1]}
+      cache_uses[$id]=0
+      cache_descriptions[$id]=''
+    elif [[ -z $id ]]; then
+      continue
+    elif [[ $field == 'Usage count' && $value =~ ^[0-9]+$ ]]; then
+      cache_uses[$id]=$value
+    elif [[ $field == Description ]]; then
+      cache_descriptions[$id]=$value
+    elif [[ $field == Reclaimable && $value == false ]]; then
+      busy+=("$id")
+    fi
+  done <<<"$listing"
+
+  busy_cache_records=''
+  if ((${#busy[@]} > 0)); then
+    busy_cache_records=$(printf '%s\n' "${busy[@]}" | sort)
+  fi
+}
+
+# delete_cache_records BUILDER ID...: the builder keeps a record that is in use, or that another one is built on.
+delete_cache_records() {
+  local builder=$1 ids deleted=yes
+  shift
+  (($# > 0)) || return 0 # an empty filter would match everything
+  printf -v ids '%s|' "$@"
+  case $builder in
+    buildkit) docker_quiet builder prune --all --force --filter "id=^(${ids%|})\$" ;;
+    buildah) buildah rmi "$@" &>/dev/null || true ;;
+    legacy)
+      while [[ -n $deleted ]]; do # each pass frees the parents of the images that it deletes
+        deleted=$(docker image rm --no-prune "$@" 2>/dev/null) || true
+      done
+      ;;
+  esac
+}
+
+# read_cache_ledger BUILDER TABLE_NAME: adds to an associative array, unless there is no ledger.
+read_cache_ledger() {
+  local builder=$1 listing key value
+  local -n read_entries=$2
+  # shellcheck disable=SC2016 # these are variables of the template
+  listing=$(docker volume inspect --format '{{range $k, $v := .Labels}}{{println $k $v}}{{end}}' \
+    "herd-cache.$builder" 2>/dev/null) || return 0
+  while read -r key value; do
+    if [[ -n $key ]]; then
+      # shellcheck disable=SC2034 # it refers to the caller's array
+      read_entries["$key"]=$value
+    fi
+  done <<<"$listing"
+}
+
+# write_cache_ledger BUILDER TABLE_NAME: the labels of a volume cannot change, so it is created again.
+write_cache_ledger() {
+  local builder=$1 key
+  local -n ledger_entries=$2
+  local -a labels=()
+  for key in "${!ledger_entries[@]}"; do
+    labels+=("--label=$key=${ledger_entries[$key]}")
+  done
+  docker_quiet volume rm --force "herd-cache.$builder" &&
+    docker_quiet volume create "${labels[@]}" "herd-cache.$builder"
 }
 END_OF_RUNTIME_FILE
 
@@ -117,23 +214,84 @@ is_bundle_intact() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== docker/cache.template ===========================================================================================
+add_runtime_file docker/cache.template <<'END_OF_RUNTIME_FILE'
+{{range .BuildCache}}ID: {{.ID}}
+Description: {{printf "%.200s" .Description}}
+Reclaimable: {{if eq (print .InUse) "true"}}false{{else}}true{{end}}
+Usage count: {{.UsageCount}}
+{{end}}
+END_OF_RUNTIME_FILE
+
+# ==== docker/checks.sh ================================================================================================
+add_runtime_file docker/checks.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Running the command of a check in a container, so that it does not outlive its time limit.
+import common/paths common/untrusted docker/containers
+
+# run_in_container READER ID SECONDS COMMAND...: runs a command in an inspected container, and returns its output in
+# REPLY. READER is a function of answers.sh, such as container_message. The status is the command's, or `over_limit`.
+run_in_container() {
+  local reader=$1 id=$2 seconds=$3 marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM status=0
+  REPLY=$("$reader" "$seconds" exec "--env=$marker" "$id" "${@:4}") || status=$?
+  if ((status == over_limit)); then
+    kill_marked_processes "$id" "$marker"
+  fi
+  return "$status"
+}
+
+# kill_marked_processes ID VARIABLE=VALUE: kills the processes of a container that have this in their environment.
+# Docker leaves a command running when its client ends, so a check that hangs would pile up.
+kill_marked_processes() {
+  local namespace=$system_root/proc/${container[$1.pid]}/ns/pid marker=$2 file process
+  while read -r file; do
+    process=${file%/environ}
+    if [[ $process/ns/pid -ef $namespace ]]; then
+      kill -s KILL "${process##*/}" 2>/dev/null || true
+    fi
+  done < <(timeout --kill-after=1 5 grep -lzxF -- "$marker" "$system_root"/proc/[0-9]*/environ 2>/dev/null)
+}
+
+# health_command_of ID ARRAY_NAME: fills an array with the command that Docker runs as the health check of an inspected
+# container. Source: cmdProbe.run in moby's daemon/health.go.
+health_command_of() {
+  local id=$1
+  local -n health_words=$2
+  local -a test shell
+  container_list "$id" check_test test
+  if [[ ${test[0]-} == CMD-SHELL ]]; then
+    container_list "$id" shell shell
+    if ((${#shell[@]} == 0)); then
+      shell=(/bin/sh -c)
+    fi
+  fi
+  health_words=("${shell[@]}" "${test[@]:1}")
+}
+END_OF_RUNTIME_FILE
+
 # ==== docker/client.sh ================================================================================================
 add_runtime_file docker/client.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Calling the Docker client.
-import common/messages
+import common/messages common/paths
 
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
+engine_pid=''                  # the process of dockerd that they describe, if it is known
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
   local errors status=0
-  errors=$(docker "$@" 2>&1 >/dev/null) || status=$?
-  if [[ -n $errors ]]; then
-    cat -v <<<"$errors" >&2 || true
-  fi
+  errors=$(exec docker "$@" 2>&1 >/dev/null) || status=$?
+  log_docker_errors "$errors"
   return "$status"
+}
+
+# log_docker_errors TEXT: TEXT may be empty.
+log_docker_errors() {
+  if [[ -n $1 ]]; then
+    cat -v <<<"$1" >&2 || true
+  fi
 }
 
 # Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
@@ -161,7 +319,7 @@ require_docker() {
   local output
   [[ -z $docker_has_responded ]] || return 0
   require_docker_client
-  output=$(docker_version) || die_without_docker "$output"
+  output=$(docker_version) || die_without_docker "${output#$'\n'}" # the template prints an empty line
   docker_has_responded=yes
 }
 
@@ -181,9 +339,14 @@ wait_for_docker() {
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
 docker_setting() {
-  local field=$1 value
+  local field=$1 value pid=''
+  read -r pid 2>/dev/null <"$dockerd_pid_file" || true
+  if [[ $pid != "$engine_pid" ]]; then # a restart may have changed any setting
+    docker_settings=()
+    engine_pid=$pid
+  fi
   if [[ -z ${docker_settings[$field]+known} ]]; then
-    value=$(docker info --format "{{.$field}}") || return
+    value=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
     docker_settings[$field]=$value
   fi
   REPLY=${docker_settings[$field]}
@@ -217,7 +380,9 @@ memory-swap {{.HostConfig.MemorySwap}}
 cpus {{.HostConfig.NanoCPUs}}
 restart {{with .HostConfig.RestartPolicy}}{{or .Name "no"}}{{with .MaximumRetryCount}}:{{.}}{{end}}{{end}}
 auto_remove {{.HostConfig.AutoRemove}}
-check_timing {{with .Config.Healthcheck}}{{printf "%d %d" .StartPeriod .Interval}}{{end}}
+check_timing {{with .Config.Healthcheck}}{{printf "%d %d %d" .StartPeriod .Timeout .Retries}}{{end}}
+check_test {{with .Config.Healthcheck}}{{range .Test}}{{urlquery .}},{{end}}{{end}}
+shell {{range .Config.Shell}}{{urlquery .}},{{end}}
 arguments {{range .Config.Cmd}}{{urlquery .}},{{end}}
 {{- range $name, $network := .NetworkSettings.Networks}}
 network {{$name}},{{$network.NetworkID}},{{$network.IPAddress}}
@@ -264,22 +429,29 @@ declare -gA container=()
 
 readonly guard_targets=/.herd-disks
 
-# Fills the table again. Fails if Docker does not respond, and then returns its error in REPLY.
+# list_containers [--keep-details]: fills the table again. Fails if Docker does not respond, and then returns its error
+# in REPLY. The option keeps the details of each container that still has its name and its state.
 list_containers() {
   local format='{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}'
   local listing id names name state reference label
-  if ! listing=$(timeout 60 docker ps --all --no-trunc --format "$format" 2>&1 </dev/null); then
+  if ! listing=$(exec timeout 60 docker ps --all --no-trunc --format "$format" 2>&1 </dev/null); then
     REPLY=$listing
     return 1
   fi
 
-  container_ids=() container_named=() container=()
+  container_ids=() container_named=()
+  if [[ ${1-} != --keep-details ]]; then
+    container=()
+  fi
   while read -r id names state reference label; do
     [[ $id =~ ^[0-9a-f]{64}$ ]] || continue # a warning of the client
     # A linked container also has its aliases in the list: `other/alias,web`.
     for name in ${names//,/ }; do
       [[ $name == */* ]] || break
     done
+    if [[ ${container[$id.name]-} != "$name" || ${container[$id.state]-} != "$state" ]]; then
+      forget_details "$id"
+    fi
     add_container "$id" "$name" "$state"
     container[$id.reference]=$reference
     container[$id.service_label]=$label
@@ -330,7 +502,7 @@ inspect_containers() {
   ((${#missing[@]} > 0)) || return 0
 
   template=${runtime_files['docker/container.template']}
-  details=$(docker container inspect --format "$template" "${missing[@]}") || status=$?
+  details=$(exec docker container inspect --format "$template" "${missing[@]}") || status=$?
   read_container_details <<<"$details"
   return "$status"
 }
@@ -396,7 +568,7 @@ read_container_mount() {
   else
     container[$id.all_mounts]+=" $number"
   fi
-  if [[ $is_writable == true && ${container[$id.mount.$number.source]%/*} != "$mounted_names_root" ]]; then
+  if [[ $is_writable == true && ${container[$id.mount.$number.source]%/*} != "${path_of[mounted_names]%/*}" ]]; then
     container[$id.mounts]+=" $number"
   fi
 }
@@ -405,20 +577,18 @@ read_container_mount() {
 mounted_storage() { REPLY=${container[$1.mount.$2.volume]:-${container[$1.mount.$2.source]}}; }
 
 # container_arguments ID ARRAY_NAME: fills an array with the arguments that follow the image.
-container_arguments() {
-  local -n result=$2
-  local rest=${container[$1.arguments]}
+container_arguments() { container_list "$1" arguments "$2"; }
+
+# container_list ID FIELD ARRAY_NAME: fills an array with the words of `arguments`, `check_test` or `shell`.
+container_list() {
+  local -n result=$3
+  local rest=${container[$1.$2]}
   result=()
   while [[ -n $rest ]]; do
     url_decode "${rest%%,*}"
     result+=("$REPLY")
     rest=${rest#*,}
   done
-}
-
-# print_health_log NAME: prints the output of the last health checks that Docker has run in a container.
-print_health_log() {
-  docker container inspect --format '{{with .State.Health}}{{range .Log}}{{println .Output}}{{end}}{{end}}' "$1"
 }
 
 # print_mount_points ID: prints the paths in a container at which Docker has mounted or created something.
@@ -429,7 +599,7 @@ print_mount_points() {
 }
 
 # await_container_event ID SECONDS: waits until a new container stops or has a first verdict of its health check, for
-# at most SECONDS. One such call replaces an inspection every second. It may also return early.
+# at most SECONDS. It may also return early.
 await_container_event() {
   local id=$1 seconds=$2 events
   exec {events}< <(
@@ -626,14 +796,17 @@ registry_is_reachable() {
 
 # pull_image REFERENCE ID DIGEST: returns the engine's ID in REPLY.
 pull_image() {
-  local reference=$1 id=$2 digest=$3 name error
+  local reference=$1 id=$2 digest=$3 name error status=0
   if ! name=$(name_in_registry "$reference" "$digest"); then
     fetch_failure[registry]='no digest in herd.lock'
     return 1
   fi
 
   log "image: pull $name"
-  if ! error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
+  show_activity "pulling image $reference"
+  error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null) || status=$?
+  end_activity
+  if ((status != 0)); then
     fetch_failure[registry]="$name: ${error##*$'\n'}"
     return 1
   elif ! find_local_image "$name"; then
@@ -867,7 +1040,7 @@ declare -gA image_details=()
 inspect_images() {
   local template details field value id='' status=0
   template=${runtime_files['docker/image.template']}
-  details=$(timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
+  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
   if ((status == 124)); then
     die_without_docker
   fi
@@ -902,6 +1075,9 @@ image_id_of() {
 
 # forget_image NAME: drops a reference from the table, after a command that may have moved or removed it.
 forget_image() { image_named[$1]=''; }
+
+# Does the same for all references and IDs, because any image may have been removed.
+forget_image_names() { image_named=(); }
 
 # tag_image ID REFERENCE
 tag_image() {
@@ -952,23 +1128,36 @@ uses_containerd_store() { docker_setting DriverStatus && [[ $REPLY == *io.contai
 # configuration_of ENGINE_ID: prints the digest of the configuration of a local image. In the containerd store that
 # takes a whole export, so the results are kept in files.
 configuration_of() {
-  local id=$1 digest manifest file
+  local id=$1 digest manifest REPLY
   if ! uses_containerd_store; then
     echo "$id"
     return 0
   fi
 
-  file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
-  if ((EUID == 0)); then
-    file=$system_root/var/cache/herd/image-ids/${id#*:}
-  fi
-  if ! read -r digest 2>/dev/null <"$file"; then
+  configuration_file "$id"
+  if ! read -r digest 2>/dev/null <"$REPLY"; then
     manifest=$(docker save "$id" | tar -xO manifest.json) || return 1
     [[ $manifest =~ \"Config\":\"blobs/sha256/([0-9a-f]{64})\" ]] || return 1
     digest=sha256:${BASH_REMATCH[1]}
-    { mkdir -p -- "${file%/*}" && echo "$digest" >"$file"; } 2>/dev/null || true
+    remember_configuration "$id" "$digest"
   fi
   echo "$digest"
+}
+
+# remember_configuration ENGINE_ID DIGEST: stores a result for configuration_of, if it can.
+remember_configuration() {
+  local id=$1 digest=$2 REPLY
+  configuration_file "$id"
+  { mkdir -p -- "${REPLY%/*}" && echo "$digest" >"$REPLY"; } 2>/dev/null || true
+}
+
+# configuration_file ENGINE_ID: returns the path of that result in REPLY.
+configuration_file() {
+  local id=$1
+  REPLY=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
+  if ((EUID == 0)); then
+    REPLY=${path_of[image_ids]}/${id#*:}
+  fi
 }
 
 # find_by_configuration ID: returns in REPLY the engine's ID of an image that images/build.sh has built.
@@ -1062,11 +1251,13 @@ declare -gA network_named=() # the ID of each network that has been found
 network_id_of() {
   local name=$1 id
   if [[ -z ${network_named[$name]-} ]]; then
-    id=$(docker network inspect --format '{{.Id}}' "$name" 2>/dev/null) || return 1
+    id=$(exec docker network inspect --format '{{.Id}}' "$name" 2>/dev/null) || return 1
     network_named[$name]=$id
   fi
   REPLY=${network_named[$name]}
 }
+
+forget_networks() { network_named=(); }
 
 # learn_networks_of ID...: adds the networks of those inspected containers that are running. That needs no call, because
 # Docker cannot remove a network while a container runs on it.
@@ -1099,6 +1290,43 @@ print_bridge_address() {
     read -r _ _ _ gateway _ < <(ip -4 -o address show dev "$(print_bridge_option bridge.name)")
   fi
   [[ -n $gateway ]] && echo "${gateway%/*}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== docker/processes.sh =============================================================================================
+add_runtime_file docker/processes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The main processes of containers, through which this host reaches their files and networks without `docker exec`.
+import common/paths docker/containers
+
+declare -gA main_processes=() # "PID CONTAINER_ID" for each name that find_main_process has asked Docker about
+
+# find_main_process NAME: returns the directory of a container's main process below /proc in REPLY. Fails unless the
+# container is running. Asks Docker only if no earlier answer names a process that is still in that container.
+find_main_process() {
+  local name=$1 state pid id=${container_named[$1]-}
+  if [[ -n ${main_processes[$name]-} ]]; then
+    read -r pid id <<<"${main_processes[$name]}"
+  elif [[ ${container[$id.state]-} == running ]]; then
+    pid=${container[$id.pid]-}
+  fi
+
+  if ! is_in_container "${pid-}" "$id"; then
+    { REPLY=$(docker container inspect --format '{{.State.Status}} {{.State.Pid}} {{.ID}}' "$name"); } 2>/dev/null ||
+      return 1
+    read -r state pid id <<<"$REPLY"
+    [[ $state == running ]] || return 1
+    main_processes[$name]="$pid $id"
+  fi
+  REPLY=$system_root/proc/$pid
+}
+
+# is_in_container PID CONTAINER_ID: Docker names the cgroup of a container after its ID.
+is_in_container() {
+  local pid=$1 id=$2 cgroups=''
+  [[ -n $pid && -n $id ]] || return 1
+  { read -r -d '' cgroups <"$system_root/proc/$pid/cgroup"; } 2>/dev/null || true
+  [[ $cgroups == *"$id"* ]]
 }
 END_OF_RUNTIME_FILE
 
@@ -1178,9 +1406,7 @@ settle_arrivals() {
   is_host_engine && list_arrivals all names || return 0
   if list_arrivals cut-off names; then
     (discard_arrivals) || exit "$could_not_run"
-    for name in "${!image_named[@]}"; do
-      forget_image "$name"
-    done
+    forget_image_names
   fi
 
   list_arrivals all names || return 0
@@ -1208,8 +1434,8 @@ is_abandoned() {
 discard_arrivals() {
   local lock
   local -a names
-  { mkdir -p -- "$run_root" && exec {lock}>"$run_root/arrivals.lock" && flock "$lock"; } ||
-    die "$could_not_run" "cannot lock $run_root/arrivals.lock"
+  { mkdir -p -- "$run_root" && exec {lock}>"${path_of[arrivals_lock]}" && flock "$lock"; } ||
+    die "$could_not_run" "cannot lock ${path_of[arrivals_lock]}"
   list_arrivals cut-off names || return 0 # another script was first
 
   if [[ " ${names[*]}" == *' build.'* ]]; then
@@ -1284,6 +1510,30 @@ remove_damaged_layers() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== docker/restarts.sh ==============================================================================================
+add_runtime_file docker/restarts.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# What a restart of dockerd has done to a container.
+#
+# Without live restore, dockerd stops all containers when it ends. It does not mark them, so a program that exits with
+# status 0 on SIGTERM seems to have finished. Only the next dockerd can report such an exit, because the API is closed
+# first. Source: killWithSignal in moby's daemon/kill.go, and cmd/dockerd/daemon.go.
+import common/paths docker/client docker/containers
+
+# may_have_been_shut_down ID: tests whether the end of dockerd may have stopped an inspected container that has exited.
+may_have_been_shut_down() {
+  local finished=${container[$1.finished]}
+  was_written_since "$dockerd_pid_file" "$finished" || return 1
+  if was_written_since "${path_of[daemon_json]}" "$finished"; then
+    return 0 # live restore may have been off at that time
+  fi
+  ! docker_setting LiveRestoreEnabled || [[ $REPLY != true ]]
+}
+
+# was_written_since FILE TIME: a file from the future does not count, because the clock has been corrected since.
+was_written_since() { [[ -e $1 && -n $(find -H "$1" -newermt "$2" ! -newermt now) ]]; }
+END_OF_RUNTIME_FILE
+
 # ==== docker/statistics.sh ============================================================================================
 add_runtime_file docker/statistics.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -1312,6 +1562,8 @@ declare -gA docker_volume=()
 # is_anonymous NAME: tests whether Docker has chosen the name of a volume.
 is_anonymous() { [[ $1 =~ ^[0-9a-f]{64}$ ]]; }
 
+forget_volumes() { docker_volume=(); }
+
 # inspect_volumes NAME...: adds the volumes that are not in the table yet. Fails if one does not exist.
 inspect_volumes() {
   # shellcheck disable=SC2016 # these are variables of the template
@@ -1326,7 +1578,7 @@ inspect_volumes() {
   done
   ((${#missing[@]} > 0)) || return 0
 
-  details=$(docker volume inspect --format "{{.Name}},{{.Driver}},{{urlquery .Mountpoint}},$device,$options" \
+  details=$(exec docker volume inspect --format "{{.Name}},{{.Driver}},{{urlquery .Mountpoint}},$device,$options" \
     "${missing[@]}" 2>/dev/null) || status=$?
   while IFS=, read -r name driver mountpoint device options; do
     [[ -n $name ]] || continue

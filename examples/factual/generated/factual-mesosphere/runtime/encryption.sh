@@ -62,7 +62,7 @@ add_runtime_file encryption/files.sh <<'END_OF_RUNTIME_FILE'
 #   .routes  "route BLOCK" for the peers, and "bypass SELECTOR" for the traffic that stays outside; see ip-rule(8)
 import common/files common/paths host/ownership
 
-readonly tunnel_directory=$system_root/etc/herd/wireguard
+readonly tunnel_directory=${path_of[tunnel]}
 readonly private_key=$tunnel_directory/private.key
 readonly tunnel_interface=wg-herd
 

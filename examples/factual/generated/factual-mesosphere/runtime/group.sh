@@ -135,7 +135,7 @@ find_host_services() {
 # run_services OPTION...: runs all scripts, and sets `worst_status`. When the boot unit retries, for
 # example for hours until a disk appears, this skips the services that it has already started.
 run_services() {
-  local name trial status progress=$run_root/$deployment.booted
+  local name trial status progress=${path_of[booted]}
   if [[ -n ${HERD_BOOT-} ]]; then
     mapfile -t booted < <(print_files "$progress")
     rm -f -- "$progress"
@@ -214,7 +214,7 @@ judge_trials() {
 # run_service SERVICE [OPTION...]: in a release that machines/deploy.sh has delivered, this runs the script that last
 # deployed the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
 run_service() {
-  local name=$1 script=$generated_directory/core/$1.sh links=$state_root/releases/$deployment/services
+  local name=$1 script=$generated_directory/core/$1.sh links=${path_of[deployed]%/*}
   if [[ $generated_directory/../services -ef $links ]]; then
     script=$links/$name/core/$name.sh
     if [[ ! -e $script ]]; then
@@ -230,8 +230,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file group/orphans.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/project common/report common/this_host docker/containers
-import host/adoptions host/inventory host/records host/timers
+import common/lists common/messages common/paths common/report common/this_host docker/containers
+import host/adoptions host/inventory host/timers
 import service/containers service/gate service/names service/options service/removal service/settings
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
@@ -257,7 +257,7 @@ handle_orphans() {
   if [[ -z $only ]] && ! prune_adopted; then
     worst=$failed
   fi
-  for file in "$owners/$deployment"/services/*[!:]; do # all claims but `agent:`
+  for file in "${path_of[claim]%/*}"/*[!:]; do # all claims but `agent:`
     if [[ -e $file ]] && is_orphan "${file##*/}" "$only" "${declared[@]}"; then
       release_claim "${file##*/}"
     fi
@@ -330,18 +330,16 @@ load_gate_from_label() {
   set_gate "$reference" "$id" "$digest" "${lines[@]:1}"
 }
 
-# remove_job ID JOB: removes what a deleted job leaves behind, except for the record of its successes. Returns 3 while
-# it is running.
+# remove_job ID JOB: removes the timer of a deleted job. Returns 3 while it is running.
 remove_job() {
   local id=$1 name=$2
-  [[ -d $state_root/jobs/$name ]] || return 0
+  [[ -d ${path_of[jobs]/<service>/$name} ]] || return 0
   remove_timer "$name"
   if is_running "$id" && own_label "$id" job; then
     log_error "${container[$id.name]} was not removed: the job is still running"
     report_waiting "the job is still running" "$name"
     return "$waiting"
   fi
-  rm -f -- "$state_root/jobs/$name"/{definition,last,last-success,interrupted}
 }
 END_OF_RUNTIME_FILE
 
@@ -350,16 +348,16 @@ add_runtime_file group/retire.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/adoptions host/firewall host/holds host/inventory host/ownership host/records host/volume_files
-import encryption/files encryption/stages service/options common/flush
+import host/adoptions host/firewall host/holds host/inventory host/lifetimes host/ownership host/records
+import host/volume_files encryption/files encryption/stages service/options common/flush
 
 retire_usage() {
   cat <<END
 Usage: $script_name [--dry-run] [--json] [--skip-gate=SERVICE] [--remove NAME]
 
 Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
-adopted, its secrets, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's packages. The
-data in its volumes is kept. The script is idempotent.
+adopted, its secrets, kept logs, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's
+packages. The data in its volumes is kept. The script is idempotent.
 
 Options:
   --dry-run      Show what would be done
@@ -428,7 +426,7 @@ retire_host() {
     with_network_lock drop_rules "${rule_files[@]}" || die "$failed" "failed to unload the firewall rules"
   fi
   remove_certificates
-  rm -rf -- "$owners/$deployment"/{record,revision,commands} "$state_root"/{tree,releases}/"${deployment:?}"
+  remove_files deployment
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
   flush_host_files
   log "retired; the data is kept"
@@ -440,19 +438,19 @@ has_other_deployment() { grep '^# herd begin ' "$system_hosts_file" | grep -vxF 
 remove_agent() {
   local unit
   has_claim "$deployment" agent: || return 0
-  write_record "$deployment/drained" # its scheduler remembers that, should the host return
+  write_record "${path_of[drained_host]}" # its scheduler remembers that, should the host return
   for unit in mesos-slave.service mesos-agent.service nomad.service; do
     if systemctl is-enabled --quiet "$unit" 2>/dev/null; then
       systemctl disable --quiet --now "$unit"
     fi
     rm -f -- "$unit_directory/$unit.d/herd-firewall.conf"
   done
-  rm -rf -- "$state_root/agent" "$owners/$deployment/services/agent:"
+  remove_files agent
 }
 
 # A unit is recognized by its command, because the name of one deployment can be a prefix of another's.
 remove_units() {
-  local command="^ExecStart=$state_root/(tree|releases)/${deployment//./\\.}/" file unit
+  local command="^ExecStart=(${path_of[tree]%/*}|${path_of[releases]%/*})/${deployment//./\\.}/" file unit
   local -a files
   has_systemd || return 0
   mapfile -t files < <(grep -lsE -- "$command" "$unit_directory"/herd-*.service)
@@ -469,10 +467,10 @@ remove_units() {
 remove_certificates() {
   local path
   while read -r _ path; do
-    if [[ $path =~ ^"$state_root"/data/[^/.]+$ ]] && read_volume_file "$path" acme/lock '' >/dev/null; then
+    if [[ $path =~ ^"${path_of[storage]%/*}"/[^/.]+$ ]] && read_volume_file "$path" acme/lock '' >/dev/null; then
       rm -rf -- "$path/acme"
     fi
-  done < <(cat -- "$owners/$deployment"/volumes/* 2>/dev/null)
+  done < <(cat -- "${path_of[volumes]%/*}"/* 2>/dev/null)
 }
 END_OF_RUNTIME_FILE
 
@@ -481,8 +479,10 @@ add_runtime_file group/watcher.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What Docker does not do for the containers of a deployment: it makes only one attempt to start a container whose disk
 # is missing, and with live-restore it stops none at shutdown. prepare/boot.sh installs the unit that runs this module.
-import common/files common/lists common/messages common/paths common/project
+import common/files common/lists common/messages common/paths
 import docker/containers host/ownership host/inventory host/records
+
+readonly max_delays=5 # of 5 seconds each, while containers keep starting and stopping
 
 is_shutting_down() { [[ $(systemctl is-system-running) == stopping ]]; }
 
@@ -520,11 +520,11 @@ stop_at_shutdown() {
     fi
   done
 
-  (update_record "$deployment/stopped" "${running[@]}") || true # a full disk must not prevent the rest
+  (update_record "${path_of[shut_down]}" "${running[@]}") || true # a full disk must not prevent the rest
   for id in "${running[@]}"; do
     name=${container[$id.name]}
-    if [[ -d $state_root/jobs/$name ]]; then
-      write_durably "$state_root/jobs/$name/interrupted" 0644 "$id" || true
+    if [[ -d ${path_of[jobs]/<service>/$name} ]]; then
+      write_durably "${path_of[jobs]/<service>/$name}/interrupted" 0644 "$id" || true
     fi
     log "stopping $name"
     change_container stop "$name" || log_error "failed to stop $name" # the container has its own timeout
@@ -536,7 +536,7 @@ stop_at_shutdown() {
 # watch_mounts UNIT SERVICE...: starts the containers that should be running, and returns when the mounts have changed.
 # They also change when a container starts or stops.
 watch_mounts() {
-  local unit=$1 table=$system_root/proc/self/mountinfo handled=''
+  local unit=$1 table=$system_root/proc/self/mountinfo handled='' present='' previous postponed=0
   if may_call_docker; then
     handled=$(<"$table")
     require_inventory
@@ -545,10 +545,35 @@ watch_mounts() {
     resume_containers "${@:2}" || handled=''
   fi
   while sleep 5; do
-    if [[ $(<"$table") != "$handled" ]] && may_call_docker; then
+    previous=$present present=$(<"$table")
+    [[ $present != "$handled" ]] || continue
+    # While a deployment replaces one container after another, examining all of them once afterwards is enough.
+    if [[ $present != "$previous" ]] && has_same_disks "$present" "$handled" && ((++postponed <= max_delays)); then
+      continue
+    elif may_call_docker; then
       return 0
     fi
   done
+}
+
+# has_same_disks TABLE TABLE: tests whether two mount tables differ only in the mounts that each container has.
+has_same_disks() {
+  local first
+  without_container_mounts "$1"
+  first=$REPLY
+  without_container_mounts "$2"
+  [[ $REPLY == "$first" ]]
+}
+
+# without_container_mounts TABLE: returns the other lines in REPLY.
+without_container_mounts() {
+  local line kept=''
+  while IFS= read -r line; do
+    if [[ ! $line =~ \ -\ (overlay|nsfs|tmpfs\ shm)\  ]]; then
+      kept+=$line$'\n'
+    fi
+  done <<<"$1"
+  REPLY=$kept
 }
 
 # A call would start a dockerd that the user has stopped, through its socket.
@@ -560,7 +585,7 @@ may_call_docker() { systemctl is-active --quiet docker.service && ! is_shutting_
 resume_containers() {
   local id status was_locked=''
   local -a ids stopped remaining=()
-  mapfile -t stopped < <(print_files "$owners/$deployment/stopped")
+  mapfile -t stopped < <(print_files "${path_of[shut_down]}")
   containers_in_order ids "$@"
   for id in "${ids[@]}"; do
     [[ ${container[$id.state]} == exited && ${container[$id.restart]:-no} != no ]] || continue
@@ -575,7 +600,7 @@ resume_containers() {
     fi
   done
   if ((${#stopped[@]} > 0)); then # otherwise a shutdown may have just written it
-    update_record "$deployment/stopped" "${remaining[@]}"
+    update_record "${path_of[shut_down]}" "${remaining[@]}"
   fi
   [[ -z $was_locked ]]
 }

@@ -12,21 +12,21 @@ add_runtime_file host/adoptions.sh <<'END_OF_RUNTIME_FILE'
 # Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
 # The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
-import common/files common/lists common/paths common/project docker/containers host/inventory host/records host/removal
+import common/files common/lists common/paths docker/containers host/inventory host/records host/removal
 import docker/flush
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {
   local successor_name=$1 id=$2
   local name=${container[$id.name]}
-  if [[ ! -e $owners/$deployment/adopted/$successor_name && $name != *.pre-herd ]]; then
-    write_record "$deployment/adopted/$successor_name" "$id $name ${container[$id.restart]} ${container[$id.state]}"
+  if [[ ! -e ${path_of[adopted]}/$successor_name && $name != *.pre-herd ]]; then
+    write_record "${path_of[adopted]}/$successor_name" "$id $name ${container[$id.restart]} ${container[$id.state]}"
   fi
 }
 
 # end_adoptions commit|restore|completed: `completed` commits only if every container has its successor.
 end_adoptions() {
-  local outcome=$1 records=$owners/$deployment/adopted
+  local outcome=$1 records=${path_of[adopted]}
   [[ -d $records ]] || return 0
   read_inventory || return 1
   case $outcome in
@@ -34,21 +34,21 @@ end_adoptions() {
     restore) restore_predecessors "$records"/* || return 1 ;;
   esac
   if [[ $outcome != restore ]]; then
-    write_record "$deployment/replaced" "$(print_predecessors)"
+    write_record "${path_of[replaced]}" "$(print_predecessors)"
   fi
   flush_host # the containers, before the records from which they could be restored
   rm -r -- "$records"
 }
 
 # Prints the ID of each container that an adoption has stopped.
-print_predecessors() { print_files "$owners/$deployment"/{replaced,adopted/*} | cut -d ' ' -f 1; }
+print_predecessors() { print_files "${path_of[replaced]}" "${path_of[adopted]}"/* | cut -d ' ' -f 1; }
 
 # has_all_successors RECORD...: a successor that is still on trial does not count.
 has_all_successors() {
   local file
   for file in "$@"; do
     is_listed "${file##*/}" "${service_of[@]}" || return 1
-    [[ ! -e $state_root/state/${file##*/}.adoption ]] || return 1
+    [[ ! -e ${path_of[adoption]/<service>/${file##*/}} ]] || return 1
   done
 }
 
@@ -97,7 +97,8 @@ remove_successor() {
       change_container stop "$id" && remove_container "${container[$id.name]}" || return 1
     fi
   done
-  rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"
+  rm -f -- "${path_of[adoption]/<service>/$name}" "${path_of[deployed]/<service>/$name}" \
+    "${path_of[former_release]/<service>/$name}"
 }
 
 # prune_adopted [NAME...]: removes these adopted containers, or all, if they can be pruned. Their volumes stay.
@@ -118,9 +119,9 @@ prune_adopted() {
 can_be_pruned() {
   local id=$1 name=${container[$1.name]} successor_id
   [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || return 1
-  [[ ! -e $owners/$deployment/adopted && ! -e $state_root/state/${name%.*}.adoption ]] || return 1
+  [[ ! -e ${path_of[adopted]} && ! -e ${path_of[adoption]/<service>/${name%.*}} ]] || return 1
   if is_unclaimed_predecessor "$name"; then
-    grep -qsxF -- "$id" "$owners/$deployment/replaced"
+    grep -qsxF -- "$id" "${path_of[replaced]}"
     return
   fi
 
@@ -143,11 +144,16 @@ remove_predecessors() {
       echo "removed the adopted container $name" >&2
     fi
   done
-  rm -rf -- "$owners/$deployment"/{replaced,adopted}
+  rm -rf -- "${path_of[replaced]}" "${path_of[adopted]}"
 }
 
 # is_unclaimed_predecessor NAME: tests for SERVICE.pre-herd, unless a deployment still has that service on this host.
-is_unclaimed_predecessor() { [[ $1 == *.pre-herd ]] && ! compgen -G "$owners/*/services/${1%.*}" >/dev/null; }
+is_unclaimed_predecessor() {
+  local -a claim_files
+  [[ $1 == *.pre-herd ]] || return 1
+  list_files claim_files claim '' "${1%.*}"
+  ((${#claim_files[@]} == 0))
+}
 END_OF_RUNTIME_FILE
 
 # ==== host/compare_contents.awk =======================================================================================
@@ -156,11 +162,25 @@ add_runtime_file host/compare_contents.awk <<'END_OF_RUNTIME_FILE'
 # contents.sh describes the record. Prints `held` or `emptied`, and then the lines for a new record.
 #
 # A volume is emptied if at most a tenth of the recorded files remain, unless the program has replaced them itself.
+# Only the entries before the line `more` count for that. The same holds for the bytes, but of the whole volume.
 
-BEGIN { max_samples = 256 }
+BEGIN {
+  max_samples = 256
+  byte_samples = 64
+  min_data_bytes = 1048576 # below that, a single file with settings can outweigh all others
+}
 
 # Names a file independently of its inode, so that a copy or a restore of it counts too.
 function fingerprint() { return $6 " " $3 " " $4 }
+
+# Tests for the name of a log or a temporary file, whose bytes come and go.
+function is_scratch(name) { return tolower(name) ~ /(^|[._-])(log|wal|journal|(ib)?tmp|temp|part)[0-9]*([._-]|$)/ }
+
+# Returns what the names in a series have in common, which differ in a number, a date or a hash.
+function series_of(name) {
+  gsub(/[0-9a-fA-F]*[0-9][0-9a-fA-F]*/, "#", name)
+  return name
+}
 
 FILENAME != "-" {
   if (FNR == 1) {
@@ -169,6 +189,9 @@ FILENAME != "-" {
   } else if ($1 == "count") {
     recorded_count = $2
     recorded_bytes = $3
+    recorded_data_bytes = $4
+  } else if ($1 == "share") {
+    shares[++share_count] = $0
   } else if ($1 == "file") {
     ++samples
     sample_identity[samples] = $2
@@ -184,6 +207,19 @@ FILENAME != "-" {
 }
 
 $1 == "more" { is_large = 1 }
+$1 == "incomplete" { is_incomplete = 1 }
+
+$1 == "file" {
+  size_by_identity[$2] = $3
+  fingerprints[fingerprint()] = 1
+  if (!is_scratch($6)) {
+    data_files[++data_count] = $0
+    data_size[data_count] = $3
+    data_bytes += $3
+  }
+}
+
+is_large { next }
 
 # `rm -r *` leaves the hidden entries, so those prove nothing.
 ($2 in was_recorded) && $5 == "visible" { has_survivor = 1 }
@@ -194,8 +230,6 @@ $1 == "file" {
   files[++count] = $0
   bytes += $3
   if ($5 == "visible") visible_files[++visible_count] = $0
-  size_by_identity[$2] = $3
-  fingerprints[fingerprint()] = 1
   size_of[$6] = $3
 }
 
@@ -232,6 +266,54 @@ function was_replaced_in_operation() {
   return has_survivor || is_large || (!had_directories && !is_nearly_none(count_rewritten()))
 }
 
+# Tests whether the file in the current line still has its data, or a copy of it does.
+function has_remained() {
+  return (($2 in size_by_identity) && size_by_identity[$2] > 0) || (fingerprint() in fingerprints)
+}
+
+# Sets `largest` by name, and `latest` to the time of the last change in each series, without the recorded names.
+function index_data_files(    i, is_recorded, series) {
+  for (i = 1; i <= share_count; ++i) {
+    $0 = shares[i]
+    is_recorded[$6] = 1
+  }
+  for (i = 1; i <= data_count; ++i) {
+    $0 = data_files[i]
+    if ($3 > largest[$6]) largest[$6] = $3
+    series = series_of($6)
+    if (!($6 in is_recorded) && $4 > latest[series]) latest[series] = $4
+  }
+}
+
+# Tests whether the file in the current line was rewritten, or is followed by another in its series.
+function has_successor() { return largest[$6] * 10 >= $3 || latest[series_of($6)] >= $4 }
+
+# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files end it.
+function has_lost_bytes(    is_new_loss, i, kept) {
+  if (share_count == 0 || kind == "replicated") return 0
+  is_new_loss = state != "emptied"
+  if (is_new_loss) {
+    if (is_incomplete || data_bytes * 10 >= recorded_data_bytes) return 0
+    index_data_files()
+  }
+  for (i = 1; i <= share_count; ++i) {
+    $0 = shares[i]
+    if (has_remained() || (is_new_loss && has_successor())) kept += $7
+  }
+  return kept * 10 <= byte_samples
+}
+
+# Picks bytes at equal distances, and prints the line of each file that has some, followed by their number.
+function print_shares(    step, position, i, end, hits) {
+  step = data_bytes / byte_samples
+  position = step / 2
+  for (i = 1; i <= data_count; ++i) {
+    end += data_size[i]
+    for (hits = 0; position < end; position += step) ++hits
+    if (hits > 0) print "share" substr(data_files[i], length("file") + 1), hits
+  }
+}
+
 # Prints at most `max_samples` of the lines, at equal distances.
 function print_sample(lines, total,    step, position) {
   step = total > max_samples ? total / max_samples : 1
@@ -239,9 +321,10 @@ function print_sample(lines, total,    step, position) {
 }
 
 END {
-  is_emptied = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
-  print is_emptied ? "emptied" : "held"
-  printf "count %d %.0f\n", count, bytes
+  has_lost_files = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
+  print has_lost_files || has_lost_bytes() ? "emptied" : "held"
+  printf "count %d %.0f %.0f\n", count, bytes, data_bytes
+  if (!is_incomplete && data_bytes >= min_data_bytes) print_shares()
   if (visible_count > 0) {
     print_sample(visible_files, visible_count)
   } else {
@@ -352,17 +435,18 @@ compare_unrecorded() {
 
 # Sets `unrecorded` from the releases and the containers on this host.
 find_unrecorded() {
-  local directory other link
-  for directory in "$state_root"/releases/*; do
+  local directory other link links
+  for directory in "${path_of[releases]%/*}"/*; do
     other=${directory##*/}
-    if [[ ! -d $directory/services ]] || has_history "$other"; then
+    links=${layout[deployed]/<deployment>/$other}
+    if [[ ! -d ${links%/*} ]] || has_history "$other"; then
       continue
     fi
     unrecorded+=("$other")
-    if [[ -d $state_root/tree/$other/slaves ]]; then
+    if [[ -d ${layout[tree]/<deployment>/$other}/slaves ]]; then
       unrecorded+=("$other agent:")
     fi
-    for link in "$directory"/services/*; do
+    for link in "${links%/*}"/*; do
       [[ -L $link ]] || continue
       unrecorded+=("$other ${link##*/}")
     done
@@ -401,15 +485,32 @@ find_unrecorded_containers() {
 
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
-  local -a own_claims=("$owners/$deployment"/services/*)
+  local -a own_claims=("${path_of[claim]%/*}"/*)
   ((${#other_owners[@]} <= 1)) || return 1
   if [[ -n ${other_owners[$deployment]-} ]]; then
     return 0
   fi
   # The records of a conflicting owner with another name replace this deployment's, which may still guard an old copy of
   # a volume.
-  [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"
+  [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "${path_of[volume_states]}"
 }
+END_OF_RUNTIME_FILE
+
+# ==== host/connections.sh =============================================================================================
+add_runtime_file host/connections.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Trying TCP connections from this host.
+import common/report
+
+# print_listening ADDRESS:PORT...: prints those that accept a connection. Tries 32 at once.
+print_listening() {
+  # shellcheck disable=SC2016 # the inner shell expands these
+  local connect=': <>"/dev/tcp/${0/://}" && echo "$0"'
+  xargs -n 1 -P 32 timeout 3 bash -c "$connect" <<<"$*" 2>/dev/null || true
+}
+
+# report_connections ADDRESS:PORT...
+report_connections() { print_listening "$@" >&"$report_fd"; }
 END_OF_RUNTIME_FILE
 
 # ==== host/contents.sh ================================================================================================
@@ -418,9 +519,10 @@ add_runtime_file host/contents.sh <<'END_OF_RUNTIME_FILE'
 # Recording what each volume holds, to notice that it was emptied even after its program has written new files.
 #
 # The record `contents/KEY` starts with the line "STATE KIND NAME STORAGE". STATE is `held` or `emptied`, and KIND is
-# `single`, `replicated` or `transient`. The line "count FILES BYTES" and a sample from list_volume.pl follow.
+# `single`, `replicated` or `transient`. The line "count FILES BYTES DATA_BYTES" follows, where the last number leaves
+# out logs. Then come two samples from list_volume.pl: one of the bytes, in the lines `share`, and one of the entries.
 # Once a volume is emptied, those stay until its files return or the record is deleted. compare_contents.awk decides.
-import common/files common/messages common/paths common/project
+import common/files common/messages common/paths
 import host/data host/records host/space host/storage host/volume_files host/volume_states
 
 readonly max_listing_seconds=30
@@ -432,7 +534,7 @@ declare -gA contents=()
 read_contents() {
   local key state kind name
   key=$(sha256sum <<<"$1")
-  contents=([file]=$owners/$deployment/contents/${key::16} [text]='')
+  contents=([file]=${path_of[contents]}/${key::16} [text]='')
   [[ -r ${contents[file]} ]] && contents[text]=$(<"${contents[file]}") || return 1
   read -r state kind name _ <<<"${contents[text]}"
   contents+=([state]=$state [kind]=$kind [name]=$name)
@@ -547,12 +649,12 @@ add_runtime_file host/data.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Telling whether a mount holds data that must not be lost. "Storage" is a path on the host or the name of a Docker
 # volume.
-import common/paths common/project docker/volumes host/records
+import common/paths docker/volumes
 
 # recorded_volume_name SERVICE STORAGE: returns in REPLY the name that the storage had in the source, or `-` if it has
 # none or was declared to hold no data. Fails if the service has never written to it.
 recorded_volume_name() {
-  local file=$owners/$deployment/volumes/$1 storage=$2 name path
+  local file=${path_of[volumes]/<service>/$1} storage=$2 name path
   [[ -f $file ]] || return 1
   while read -r name path; do
     if [[ $path == "$storage" ]]; then
@@ -575,7 +677,7 @@ find_data() {
   fi
   if [[ $name == - ]]; then
     # The directories that herdc chooses for its own components can be regenerated.
-    [[ $storage != "$state_root"/data/* ]] || return 1
+    [[ $storage != "${path_of[storage]%/*}"/* ]] || return 1
     name=$storage
   fi
 
@@ -609,6 +711,74 @@ paths_overlap() { [[ $1/ == "$2"/* || $2/ == "$1"/* ]]; }
 is_same_storage() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
 END_OF_RUNTIME_FILE
 
+# ==== host/facts.sh ===================================================================================================
+add_runtime_file host/facts.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# What a session knows about this host. It reads the facts once, and the scripts that run in its forks inherit them:
+#
+#   read_facts                   before the forks of a probe, which then call Docker for none of these facts
+#   refresh_facts --for-update   before the fork of an update
+#   refresh_facts                before any other fork; never between read_facts and the forks of its probe
+#
+# A fork hands nothing back. Another fork, a timer, Docker or a user may change a container, a tag or a volume at any
+# time, so only a probe trusts those facts. A script that changes something lists the containers once under the lock of
+# its service, and keeps its own tables up to date from there. These facts last for the whole session:
+#
+#   - the definition of each container and image, which cannot change for its ID
+#   - the addresses of this host, the blocks of the cluster, and the name of its bridge
+#   - Docker's data directory, until dockerd restarts
+#   - that the loaded firewall is the recorded one, for a limited time; see snapshot_firewall
+import common/cluster_hosts common/this_host docker/client docker/images docker/networks docker/volumes
+import host/firewall host/inventory host/ownership
+
+# Reads all facts again. The generated directory must have hosts.conf. Never fails: after an error, the forks repeat the
+# query and report that error.
+read_facts() {
+  read_container_facts
+  read_lasting_facts
+  snapshot_firewall
+}
+
+# Reads only the containers, and the images, volumes and networks of those that belong to this deployment.
+read_container_facts() {
+  forget_changing_facts
+  if read_inventory; then
+    inspect_deployment
+  fi
+}
+
+# Starts no process for a fact that is already known.
+read_lasting_facts() {
+  read_own_addresses || true
+  find_cluster_blocks
+  if owns; then
+    read_own_history
+    bridge_of "$first_name"
+  fi
+}
+
+# refresh_facts [--for-update]: drops the facts that may have changed, without starting a process. The option also reads
+# those that each update would otherwise ask for, unless they are known. Never fails.
+refresh_facts() {
+  forget_changing_facts
+  [[ ${1-} == --for-update ]] || return 0
+  read_lasting_facts
+  if ! is_firewall_verified; then
+    snapshot_firewall
+    forget_inactive_firewall
+  fi
+  docker_setting DockerRootDir 2>/dev/null || true
+}
+
+forget_changing_facts() {
+  forget_inventory
+  forget_image_names
+  forget_networks
+  forget_volumes
+  forget_inactive_firewall
+}
+END_OF_RUNTIME_FILE
+
 # ==== host/firewall.sh ================================================================================================
 add_runtime_file host/firewall.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -624,14 +794,16 @@ add_runtime_file host/firewall.sh <<'END_OF_RUNTIME_FILE'
 # Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
 import common/files common/messages common/paths common/project host/ownership
 
-readonly firewall_directory=$system_root/etc/herd/firewall
-readonly firewall_state=$run_root/firewall.loaded # the chains as they were after the last successful load
+readonly firewall_directory=${path_of[firewall]}
+readonly firewall_state=${path_of[loaded_firewall]} # the chains as they were after the last successful load
 readonly firewall_drop_in=$unit_directory/docker.service.d/herd-firewall.conf
 readonly firewall_drop_in_text=$'# Generated by herdc.\n[Service]\n'"ExecStartPre=$firewall_directory/load"
 readonly firewall_loader=${runtime_files['host/load_firewall.sh']}
+readonly max_snapshot_seconds=60
 
 declare -gA bridge_names=() # the results of bridge_of
 firewall_snapshot=''        # `active` or `inactive` after snapshot_firewall
+firewall_snapshot_time=0    # the value of SECONDS at that moment
 
 # --- Writing rules ---
 
@@ -639,7 +811,7 @@ firewall_snapshot=''        # `active` or `inactive` after snapshot_firewall
 bridge_of() {
   local name=$1 digest
   if [[ -z ${bridge_names[$name]-} ]]; then
-    digest=$(sha256sum <<<"$name")
+    digest=$(exec sha256sum <<<"$name")
     bridge_names[$name]=br-herd-${digest:0:7}
   fi
   REPLY=${bridge_names[$name]}
@@ -698,26 +870,34 @@ describe_rules() {
 
 # Tests whether the rules are loaded and will be restored at boot. Only root can list the rules.
 firewall_is_active() {
-  if [[ -n $firewall_snapshot ]]; then
-    [[ $firewall_snapshot == active ]]
-    return
-  fi
-  [[ -x $firewall_directory/load ]] || return 1
+  [[ $firewall_snapshot != inactive && -x $firewall_directory/load ]] || return 1
   if has_systemd && ! has_contents "$firewall_drop_in" "$firewall_drop_in_text"; then
     return 1
   fi
   ((EUID == 0)) || return 0
-  [[ -s $firewall_state ]] && has_contents "$firewall_state" "$(run_firewall_loader --list)"
+  [[ -s $firewall_state ]] || return 1
+  is_firewall_verified || has_contents "$firewall_state" "$(run_firewall_loader --list)"
 }
 
-# Makes firewall_is_active return its present result from now on, for a probe, which changes nothing.
+# Saves firewall_is_active from listing the rules. The result `active` survives the changes of other scripts, because
+# they delete `firewall_state` first, and write it from a new listing. It expires, because other programs do not.
 snapshot_firewall() {
+  firewall_snapshot=''
+  firewall_snapshot_time=$SECONDS
   if firewall_is_active; then
     firewall_snapshot=active
   else
     firewall_snapshot=inactive
   fi
 }
+
+is_firewall_verified() {
+  local age=$((SECONDS - firewall_snapshot_time))
+  [[ $firewall_snapshot == active ]] && ((age >= 0 && age < max_snapshot_seconds))
+}
+
+# The result `inactive` holds only until a script loads the rules.
+forget_inactive_firewall() { firewall_snapshot=${firewall_snapshot#inactive}; }
 
 # Loads the files and arranges for them to be loaded at boot. Without any rules, undoes that arrangement.
 activate_firewall() {
@@ -754,7 +934,7 @@ uninstall_firewall_loader() {
 
 # with_network_lock COMMAND...: serializes changes to the firewall and the networks, which all services share.
 with_network_lock() (
-  mkdir -p -- "$run_root" && exec 8>"$run_root/network.lock" && flock --wait 60 8 && "$@"
+  make_directory "$run_root" && exec 8>"${path_of[network_lock]}" && flock --wait 60 8 && "$@"
 )
 
 # set_rules NAME RULES: loads the rules of a network or a service, and keeps them in NAME.rules. The previous rules stay
@@ -798,7 +978,7 @@ add_runtime_file host/holds.sh <<'END_OF_RUNTIME_FILE'
 # The Debian packages that herdc has held on this host, unlike those that the user has. All deployments share them.
 import common/apt common/files common/paths
 
-readonly holds_file=$state_root/held-packages
+readonly holds_file=${path_of[held_packages]}
 
 # record_hold PACKAGE
 record_hold() { write_durably "$holds_file" 0644 "$({ print_files "$holds_file" && echo "$1"; } | sort --unique)"; }
@@ -821,23 +1001,29 @@ add_runtime_file host/inventory.sh <<'END_OF_RUNTIME_FILE'
 # Which deployment and which service each container belongs to. The records decide that, because anyone who can build an
 # image or start a container can set labels.
 import common/project docker/client docker/containers docker/images docker/networks docker/volumes host/records
+import common/paths
 
 declare -gA owner_of=()   # the deployment of each container that has one, by ID
 declare -gA service_of=() # the service of each container of this deployment, by ID
 has_inventory=''
 
-# Lists the containers and sets the variables above. Fails like list_containers.
+# read_inventory [--keep-details]: lists the containers and sets the variables above. Works like list_containers.
+# shellcheck disable=SC2120 # other modules pass the option
 read_inventory() {
   has_inventory=''
-  list_containers || return 1
+  list_containers "$@" || return 1
   assign_owners
   has_inventory=yes
 }
 
+# Makes the next reuse_inventory ask Docker.
+forget_inventory() { has_inventory=''; }
+
 # Like read_inventory, but exits if it fails.
+# shellcheck disable=SC2120 # other modules pass the option
 require_inventory() {
   require_docker_client
-  read_inventory || die_without_docker "$REPLY"
+  read_inventory "$@" || die_without_docker "$REPLY"
 }
 
 # Like require_inventory, for a caller that changes nothing and can therefore use an earlier list.
@@ -851,7 +1037,9 @@ reuse_inventory() {
 assign_owners() {
   local -A claim_of=() # "DEPLOYMENT/services/SERVICE" for each recorded ID or name
   local file entry id claim
-  for file in "$owners"/*/services/*; do
+  local -a claim_files
+  list_files claim_files claim
+  for file in "${claim_files[@]}"; do
     [[ -f ${file%/services/*}/history && -f $file ]] || continue
     while read -r entry; do
       [[ -n $entry ]] || continue
@@ -967,7 +1155,7 @@ destination() {
 mac_prefix_of() {
   local name=$1 digest
   if [[ -z ${mac_prefixes[$name]-} ]]; then
-    digest=$(sha256sum <<<"$first_name $name")
+    digest=$(exec sha256sum <<<"$first_name $name")
     printf -v REPLY %02x "$((0x${digest:0:2} & 0xfc | 2))"
     mac_prefixes[$name]=$REPLY:${digest:2:2}:${digest:4:2}:${digest:6:2}
   fi
@@ -1140,6 +1328,70 @@ print_recorders() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== host/lifetimes.sh ===============================================================================================
+add_runtime_file host/lifetimes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Deleting and moving the files on this host according to their lifetimes in common/layout.txt.
+import common/files common/messages common/paths common/project
+
+# remove_files LIFETIME [SERVICE]: deletes this deployment's files with that lifetime, or exits. The claims go last, so
+# that an interrupted removal is repeated.
+remove_files() {
+  local lifetime=$1 name=${2-} row
+  local -a files others=() claims=()
+  [[ -n $deployment && ($lifetime != service || -n $name) ]] || die "$failed" "remove_files requires a name"
+  for row in "${!lifetime_of[@]}"; do
+    [[ ${lifetime_of[$row]} == "$lifetime" ]] || continue
+    list_files files "$row" "$deployment" "$name"
+    case $row in
+      claim | agent_claim) claims+=("${files[@]}") ;;
+      *) others+=("${files[@]}") ;;
+    esac
+  done
+  { rm -rf -- "${others[@]}" && rm -f -- "${claims[@]}"; } ||
+    die "$failed" "cannot delete the files of ${name:-$deployment} (see the error above)"
+}
+
+# move_files OLD_NAME: gives this deployment the files that a removal or a retirement of OLD_NAME would delete, in place
+# of its own. The records must have been moved before. Exits on failure, and can be repeated.
+move_files() {
+  local old_name=$1 row parent file name
+  local -a files
+  for row in "${deployment_rows[@]}"; do
+    [[ ${lifetime_of[$row]} =~ ^(service|deployment|agent)$ && ${layout[$row]} != "${layout[records]}"/* ]] || continue
+    parent=${layout[$row]%%<deployment>*}
+    list_files files "$row" "$old_name"
+    for file in "${files[@]}"; do
+      name=${file#"$parent"}
+      name=${name%%/*} # the first component with the old name, which takes everything below it along
+      move_entry "$parent$name" "$parent$deployment${name#"$old_name"}"
+    done
+  done
+  redirect_links "$old_name"
+}
+
+# move_entry FROM TO: does nothing if FROM has been moved already.
+move_entry() {
+  [[ -e $1 || -L $1 ]] || return 0
+  { rm -rf -- "$2" && mv -T -- "$1" "$2"; } || die "$failed" "cannot move $1 to $2"
+}
+
+# redirect_links OLD_NAME: points the links to the releases of OLD_NAME to those of this deployment.
+redirect_links() {
+  local old=${layout[releases]/<deployment>/$1} row file target
+  local -a files
+  for row in "${deployment_rows[@]}"; do
+    [[ ${lifetime_of[$row]} =~ ^(service|deployment)$ ]] || continue
+    list_files files "$row" "$deployment"
+    for file in "${files[@]}"; do
+      if [[ -L $file ]] && target=$(readlink -- "$file") && [[ $target == "$old"/* ]]; then
+        replace_link "${path_of[releases]}${target#"$old"}" "$file" || die "$failed" "cannot change the link $file"
+      fi
+    done
+  done
+}
+END_OF_RUNTIME_FILE
+
 # ==== host/list_volume.pl =============================================================================================
 add_runtime_file host/list_volume.pl <<'END_OF_RUNTIME_FILE'
 # list_volume.pl DIRECTORY: prints a line for each file below DIRECTORY, and for each subdirectory that has one:
@@ -1147,8 +1399,11 @@ add_runtime_file host/list_volume.pl <<'END_OF_RUNTIME_FILE'
 #   file|directory IDENTITY SIZE MODIFIED visible|hidden NAME
 #
 # IDENTITY consists of the inode and its time of birth, because ext4 reuses inodes at once. An entry is hidden if a
-# part of its path starts with a dot. NAME is percent-encoded. After `$max_entries`, it prints `more` and stops. A
-# missing DIRECTORY is empty. Fails if DIRECTORY cannot be read.
+# part of its path starts with a dot. NAME is percent-encoded. A missing DIRECTORY is empty. Fails if DIRECTORY
+# cannot be read.
+#
+# After `$first_entries`, it prints `more`. It then continues until `$max_entries` or for `$max_further_seconds`, and
+# prints `incomplete` if that was not enough.
 #
 # A container can replace an entry at any time, so this follows no link, and opens only directories.
 # Sources: open(2) and statx(2), which Perl has no function for.
@@ -1157,9 +1412,12 @@ use Config;
 use Errno qw(ENOENT);
 use Fcntl qw(O_DIRECTORY O_NOFOLLOW O_RDONLY);
 
-my $max_entries = 10_000;
+my $first_entries = 10_000;
+my $max_entries = 100_000;
+my $max_further_seconds = 5;
 my $max_depth = 64;
 my $entries = 0;
+my ($deadline, $is_incomplete);
 
 my %statx_by_architecture = (x86_64 => 332, aarch64 => 291);
 my $SYS_statx = $statx_by_architecture{$Config{archname} =~ s/-.*//r};
@@ -1184,14 +1442,24 @@ sub print_entry {
   print join(' ', $type, "$inode:" . birth_of($path), $size, $modified, $is_hidden ? 'hidden' : 'visible', $name), "\n";
 }
 
+# Counts another entry, and returns whether it may still be listed.
+sub admit_entry {
+  if (++$entries == $first_entries + 1) {
+    print "more\n";
+    $deadline = time + $max_further_seconds;
+  }
+  $is_incomplete = $entries > $max_entries || ($deadline && time > $deadline);
+  return !$is_incomplete;
+}
+
 # Prints what is below an open directory. Returns whether it has a file of its own.
 sub list_directory {
   my ($directory, $depth, $is_in_hidden) = @_;
   my $has_file;
   opendir(my $names, path_of($directory)) or die "cannot list a directory: $!\n";
-  while ($entries <= $max_entries && defined(my $name = readdir $names)) {
+  while (!$is_incomplete && defined(my $name = readdir $names)) {
     next if $name eq '.' || $name eq '..' || ($depth == 0 && $name =~ /^\.herd-volume|^lost\+found\z/);
-    ++$entries;
+    admit_entry() or last;
     my $path = path_of($directory) . "/$name";
     my $is_hidden = $is_in_hidden || $name =~ /^\./;
     lstat $path or next;
@@ -1207,7 +1475,7 @@ sub list_directory {
 
 sysopen(my $root, "$ARGV[0]/", O_RDONLY | O_DIRECTORY) or exit($! == ENOENT ? 0 : 1);
 list_directory($root, 0, 0);
-print "more\n" if $entries > $max_entries;
+print "incomplete\n" if $is_incomplete;
 END_OF_RUNTIME_FILE
 
 # ==== host/load_firewall.sh ===========================================================================================
@@ -1433,8 +1701,6 @@ add_runtime_file host/markers.sh <<'END_OF_RUNTIME_FILE'
 # counts while this host does not know the ID: after a reinstallation or a restore, or if the file system has none.
 import common/paths host/volume_files
 
-readonly volume_index=$state_root/volumes
-
 # disk_id_of MOUNT_POINT: returns in REPLY an ID that does not depend on the numbers of the devices. Fails if the file
 # system has none, as with NFS. The inode tells the bind mounts of one file system apart, and the mounted path
 # its subvolumes, which all have the same inode in btrfs.
@@ -1457,7 +1723,7 @@ markers_of() {
   if ! mountpoint -q -- "$path"; then
     marker_files=("${path%/*}/.${path##*/}.herd-volume")
   elif disk_id_of "$path"; then
-    marker_files=("$volume_index/.disks/$REPLY" "$path/.herd-volume")
+    marker_files=("${path_of[disk_markers]}/$REPLY" "$path/.herd-volume")
   else
     marker_files=("$path/.herd-volume")
   fi
@@ -1501,7 +1767,7 @@ import common/files common/lists common/paths host/names
 # read_moved_names ARRAY_NAME CLIENT RELEASE: fills an array with the entries that override the script in RELEASE.
 read_moved_names() {
   local -n overriding=$1
-  local file=$state_root/state/$2.moved release=$3
+  local file=${path_of[moved_names]/<service>/$2} release=$3
   local -a lines=()
   overriding=()
   if [[ -r $file ]]; then
@@ -1533,7 +1799,7 @@ record_moved_names() {
   shift 2
   read_moved_names entries "$client" "$release"
   drop_entries entries "$@"
-  write_durably "$state_root/state/$client.moved" 0644 "$(printf '%s\n' "$release" "${entries[@]}" "$@")"
+  write_durably "${path_of[moved_names]/<service>/$client}" 0644 "$(printf '%s\n' "$release" "${entries[@]}" "$@")"
 }
 
 # forget_moved_names CLIENT RELEASE: ends the overrides of a release that is deployed again, and so is up to date.
@@ -1541,14 +1807,14 @@ forget_moved_names() {
   local -a entries
   read_moved_names entries "$1" "$2"
   if ((${#entries[@]} > 0)); then
-    rm -- "$state_root/state/$1.moved"
+    rm -- "${path_of[moved_names]/<service>/$1}"
   fi
 }
 
 # redirect_names CLIENT NAME:[ADDRESS]...: changes only these names in the /etc/hosts of a client.
 redirect_names() {
   local client=$1 line entry text=''
-  local file=$names_root/$client
+  local file=${path_of[names]/<service>/$client}
   shift
   own_names "$file"
   while IFS= read -r line; do
@@ -1579,7 +1845,6 @@ add_runtime_file host/names.sh <<'END_OF_RUNTIME_FILE'
 # directory that only root can enter: the container could turn it into a setuid program.
 import common/files common/paths
 
-readonly names_root=$state_root/hosts
 readonly host_names_marker='# The rest is the /etc/hosts of the host.'
 readonly max_added_names_bytes=65536
 
@@ -1595,32 +1860,36 @@ with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(<"$system_hosts_f
 # is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
 is_names_copy_intact() {
   local sizes
-  sizes=$(stat --format=%s -- "$names_root/$1" "$mounted_names_root/$1" 2>/dev/null) || return 1
+  local file=${path_of[names]/<service>/$1}
+  [[ -e $file ]] || return 1
+  sizes=$(exec stat --format=%s -- "$file" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) || return 1
   ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
 }
 
 # set_names SERVICE TEXT: changes the file and its copy. The copy keeps the lines that the container has added.
 set_names() {
-  local file=$names_root/$1 text=$2 added=''
+  local file=${path_of[names]/<service>/$1} text=$2 added=''
   if is_names_copy_intact "$1"; then
-    added=$(head --bytes=16M -- "$mounted_names_root/$1" | tr -d '\0' |
+    added=$(head --bytes=16M -- "${path_of[mounted_names]/<service>/$1}" | tr -d '\0' |
       grep -avxF -f "$file" -f <(printf '%s\n' "$text")) || true
   fi
-  write_names_copy "$1" "$text${added:+$'\n'}$added" &&
-    install -d -m 0755 -- "$names_root" &&
-    (umask 022 && overwrite "$file" "$text")
+  write_names_copy "$1" "$text${added:+$'\n'}$added" || return 1
+  if [[ ! -d ${file%/*} ]]; then
+    install -d -m 0755 -- "${file%/*}" || return 1
+  fi
+  (umask 022 && overwrite "$file" "$text")
 }
 
 # write_names_copy SERVICE TEXT
 write_names_copy() {
-  local copy=$mounted_names_root/$1
-  make_state_directory "${mounted_names_root##*/}" && overwrite "$copy" "$2" && chmod 0644 -- "$copy"
+  local copy=${path_of[mounted_names]/<service>/$1}
+  make_state_directory mounted_names && overwrite "$copy" "$2" && chmod 0644 -- "$copy"
 }
 
 # Updates the files after the host's /etc/hosts has changed.
 refresh_host_names() {
   local file
-  for file in "$names_root"/*; do
+  for file in "${path_of[names]%/*}"/*; do
     if grep -qsxF -- "$host_names_marker" "$file"; then
       own_names "$file"
       set_names "${file##*/}" "$(with_host_names "$REPLY")"
@@ -1724,13 +1993,16 @@ require_ownership() {
 read_own_history() {
   owner_history=("$deployment $host $identity")
   if owns; then
-    mapfile -t owner_history <"$owners/$deployment/history"
+    mapfile -t owner_history <"${path_of[history]}"
   fi
   first_name=${owner_history[0]%% *}
 }
 
 # lock_file_of SERVICE: returns in REPLY the file that a script locks while it changes that service.
-lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
+lock_file_of() {
+  REPLY=${layout[service_lock]/<deployment>/$first_name}
+  REPLY=${REPLY/<service>/$1}
+}
 
 # Timers and the boot unit run the previous owner's release until a deployment replaces it. If this script is in such a
 # release, this function makes it act for the conflicting owner that has taken over. Otherwise it fails.
@@ -1738,9 +2010,9 @@ follow_successor() {
   local other_owner
   local -a lines
   for other_owner in "${!other_owners[@]}"; do
-    [[ $generated_directory/.. -ef $state_root/releases/$other_owner ]] || continue
+    [[ $generated_directory/.. -ef ${layout[releases]/<deployment>/$other_owner} ]] || continue
     has_history "$other_owner" || continue
-    mapfile -t lines <"$owners/$other_owner/history"
+    mapfile -t lines <"${layout[history]/<deployment>/$other_owner}"
     if is_listed "$deployment $host $identity" "${lines[@]}"; then
       set_project "$other_owner" "$identity"
       successor=${lines[-1]}
@@ -1761,11 +2033,12 @@ claim() {
     lock_records
     require_ownership "$@" # again, because another deployment may have held the lock
     if ! owns; then
-      write_record "$deployment/history" "$deployment $host $identity"
+      write_record "${path_of[history]}" "$deployment $host $identity"
     fi
+    record_layout_version || die "$could_not_run" "cannot write ${path_of[version]}"
     for name in "$@"; do
       if ! has_claim "$deployment" "$name"; then
-        write_record "$deployment/services/$name"
+        write_record "${path_of[claim]/<service>/$name}"
       fi
     done
   )
@@ -1804,68 +2077,61 @@ END_OF_RUNTIME_FILE
 # ==== host/records.sh =================================================================================================
 add_runtime_file host/records.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# The records of who owns what on this host. Each deployment has these files in /var/lib/herd/owners/DEPLOYMENT:
+# The records of who owns what on this host. common/layout.txt lists them, and these are the formats of some:
 #
-#   history         "DEPLOYMENT HOST IDENTITY" of the owner. A take-over appends a line.
-#   services/NAME   the claim on a service: the IDs of its containers, and the name of one whose ID is not known yet
-#   services/agent: exists if the host is an agent of this deployment
-#   volumes/NAME    "VOLUME PATH" for each directory or Docker volume that the service has written to
-#   anonymous/NAME  "VOLUME TARGET" for each anonymous volume of the service
-#   contents/       see contents.sh
-#   states          see volume_states.sh
-#   adopted/NAME    see adoptions.sh
-#   replaced        see adoptions.sh
-#   drained         exists while the host is drained, and contains `temporary` if it is expected back
-#   stopped         the containers that a shutdown has stopped, until the next boot has started them
-#   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
-#   record          the deployment record, which only herdc and the playbook read
-#   revision        see deploy/revision.sh
-#   builds          see deploy/builds.sh
-#   commands/       see deploy/history.sh
+#   history            "DEPLOYMENT HOST IDENTITY" for each owner
+#   claim              the IDs of the service's containers, and the name of one whose ID is not known yet
+#   volumes            "VOLUME PATH" for each directory or Docker volume that the service has written to
+#   anonymous_volumes  "VOLUME TARGET" for each anonymous volume of the service
+#   drained_host       `temporary` if the host is expected back
 import common/files common/messages common/paths
 
-owners=${HERD_OWNERS:-$state_root/owners}
+owners=${layout[records]%/*} # the directory with the records of all deployments
 
 # use_records DIRECTORY: makes this script and those that it starts use a copy of the records.
 use_records() {
   owners=$1
+  relocate_records "$1"
   export HERD_OWNERS=$1
 }
 
-# write_record PATH [LINE...]: replaces a file below `owners`, or exits.
+# write_record FILE [LINE...]: replaces a record, or exits.
 write_record() {
   local IFS=$'\n'
-  write_durably "$owners/$1" 0644 "${*:2}" || die "$could_not_run" "cannot write $owners/$1"
+  write_durably "$1" 0644 "${*:2}" || die "$could_not_run" "cannot write $1"
 }
 
-# update_record PATH [LINE...]: like write_record, but only if the lines differ. Without any, deletes the file.
+# update_record FILE [LINE...]: like write_record, but only if the lines differ. Without any, deletes the file.
 update_record() {
   local IFS=$'\n'
-  if (($# > 1)) && ! has_contents "$owners/$1" "${*:2}"; then
+  if (($# > 1)) && ! has_contents "$1" "${*:2}"; then
     write_record "$@"
-  elif (($# == 1)) && [[ -e $owners/$1 ]]; then
-    rm -f -- "$owners/$1"
+  elif (($# == 1)) && [[ -e $1 ]]; then
+    rm -f -- "$1"
   fi
 }
 
 # has_history DEPLOYMENT: tests whether a deployment is recorded on this host.
-has_history() { [[ -s $owners/$1/history ]]; }
+has_history() { [[ -s ${layout[history]/<deployment>/$1} ]]; }
 
 # present_owner DEPLOYMENT: returns the last line of a history in REPLY. Fails if there is none.
 present_owner() {
   local -a lines
   has_history "$1" || return 1
-  mapfile -t lines <"$owners/$1/history"
+  mapfile -t lines <"${layout[history]/<deployment>/$1}"
   REPLY=${lines[-1]}
 }
 
 # has_claim DEPLOYMENT SERVICE: SERVICE may be agent:POOL.
-has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; }
+has_claim() {
+  local file=${layout[claim]/<deployment>/$1}
+  [[ -e ${file/<service>/${2/#agent:*/agent:}} ]]
+}
 
 # Takes the lock of the records, until the calling subshell exits.
 lock_records() {
-  { mkdir -p -- "$run_root" && exec 7>"$run_root/owners.lock" && flock --wait 120 7; } ||
-    die "$could_not_run" "cannot lock $run_root/owners.lock"
+  { make_directory "$run_root" && exec 7>"${path_of[records_lock]}" && flock --wait 120 7; } ||
+    die "$could_not_run" "cannot lock ${path_of[records_lock]}"
 }
 END_OF_RUNTIME_FILE
 
@@ -1876,10 +2142,10 @@ add_runtime_file host/removal.sh <<'END_OF_RUNTIME_FILE'
 #
 # The logs of a service are the files /var/lib/herd/logs/DEPLOYMENT/SERVICE/TIME-ID, which deploy/show_logs.sh reads.
 # Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full.
-import common/messages common/paths common/project common/untrusted docker/answers docker/client docker/containers
+import common/messages common/paths common/untrusted docker/answers docker/client docker/containers
 import host/inventory host/records
 
-readonly kept_logs_root=$state_root/logs
+readonly kept_logs_root=${layout[logs]%/*}
 readonly max_logs=10 # for each service
 readonly max_log_lines=10000
 readonly max_log_bytes=$((1 << 20))
@@ -1899,7 +2165,7 @@ remove_container() {
 keep_log() {
   local name=$1 id=${container_named[$1]-} directory
   [[ -n $id && -n ${service_of[$id]-} && ${container[$id.state]} != created ]] || return 0
-  directory=$kept_logs_root/$deployment/${service_of[$id]}
+  directory=${path_of[logs]}/${service_of[$id]}
   if compgen -G "$directory/*-$id" >/dev/null; then
     return 0
   fi
@@ -1913,12 +2179,13 @@ write_log() (
   local id=$1 directory=$2 status=0
   local temporary=$directory/.new
   umask 077
-  make_state_directory logs && mkdir -p -- "$directory" || return 1
+  make_state_directory logs && make_directory "$directory" || return 1
   if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
     status=1
     : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
-  mv -T -- "$temporary" "$directory/$(print_log_time "$id")-$id" && return "$status"
+  log_time_of "$id"
+  mv -T -- "$temporary" "$directory/$REPLY-$id" && return "$status"
 )
 
 # print_log_to_keep ID: prints the last lines of a log, or the reason why it cannot be read.
@@ -1926,14 +2193,15 @@ print_log_to_keep() {
   docker_within "$max_log_seconds" logs --timestamps --tail="$max_log_lines" "$1" 2>&1 </dev/null || true
 }
 
-# print_log_time ID: prints the time that orders a log among the others. A surge container is removed after the one that
-# it has stood in for, which must still count as the previous one.
-print_log_time() {
-  local id=$1 time=now
+# log_time_of ID: returns in REPLY the time that orders a log among the others. A surge container is removed after the
+# one that it has stood in for, which must still count as the previous one.
+log_time_of() {
+  local id=$1 now=$EPOCHREALTIME
   if [[ ${container[$id.name]} == *.surge ]] && inspect_containers "$id"; then
-    time=${container[$id.created]}
+    REPLY=$(date --utc --date="${container[$id.created]}" +%Y%m%dT%H%M%S.%NZ)
+  else
+    TZ=UTC printf -v REPLY '%(%Y%m%dT%H%M%S)T.%s000Z' "${now%.*}" "${now#*.}"
   fi
-  date --utc --date="$time" +%Y%m%dT%H%M%S.%NZ
 }
 
 # delete_old_logs DIRECTORY: keeps the newest logs in the directory. Also deletes those of any service that has left
@@ -2000,14 +2268,17 @@ check_space() {
 }
 
 # is_full bytes|inodes
-is_full() { is_nearly_full "$1" && ((REPLY >= 100)); }
+is_full() { is_used_to 100 "$1"; }
 
-# is_nearly_full bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
-is_nearly_full() {
-  local used=${space[$1]} limit=${space[max_$1]}
+# is_nearly_full bytes|inodes
+is_nearly_full() { is_used_to "$nearly_full_percent" "$1"; }
+
+# is_used_to PERCENT bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
+is_used_to() {
+  local used=${space[$2]} limit=${space[max_$2]}
   ((limit > 0)) || return 1
   REPLY=$((used * 100 / limit))
-  ((REPLY >= nearly_full_percent))
+  ((REPLY >= $1))
 }
 
 # for_each_docker_directory COMMAND...: runs a command with each directory of Docker's images and containers.
@@ -2124,7 +2395,7 @@ add_runtime_file host/takeover.sh <<'END_OF_RUNTIME_FILE'
 # Taking over a conflicting owner's services; see conflicts.sh. No container is touched. The new owner's line of the
 # history is written last, so an interrupted take-over can be repeated.
 import common/files common/messages common/paths common/project common/this_host
-import docker/client host/conflicts host/records
+import docker/client host/conflicts host/lifetimes host/records
 
 readonly lock_minutes=30 # after which an idle deployment lock expires
 readonly cannot_merge='a take-over cannot merge deployments, so remove the service from one of them first'
@@ -2140,7 +2411,7 @@ take_over_host() (
   [[ -n $conflict ]] || exit 0
   can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
   for other_owner in "${!other_owners[@]}"; do
-    lock_file=$run_root/$other_owner.deployment
+    lock_file=${layout[deployment_lock]/<deployment>/$other_owner}
     if [[ $other_owner != "$deployment" ]] && is_lock_active "$lock_file"; then
       die "$could_not_run" "a deployment of $other_owner is in progress; if it has ended, delete $lock_file"
     fi
@@ -2149,13 +2420,14 @@ take_over_host() (
   move_records
   if present_owner "$deployment" && [[ $REPLY != "$deployment "* ]]; then
     old_name=${REPLY%% *}
-    move_releases "$old_name"
+    move_files "$old_name"
     move_units "$old_name"
     move_hosts_block "$old_name"
     move_firewall_clients "$old_name"
     sync --file-system "$state_root" "$system_root/etc"
   fi
   append_owner
+  record_layout_version || die "$could_not_run" "cannot write ${path_of[version]}"
 )
 
 # Ends the history with this deployment's line.
@@ -2164,9 +2436,9 @@ append_owner() {
   if is_recorded_owner; then
     return 0
   elif has_history "$deployment"; then
-    mapfile -t lines <"$owners/$deployment/history"
+    mapfile -t lines <"${path_of[history]}"
   fi
-  write_record "$deployment/history" "${lines[@]}" "$deployment $host $identity"
+  write_record "${path_of[history]}" "${lines[@]}" "$deployment $host $identity"
 }
 
 # Gives the records of the conflicting owner, if there is one, the name of this deployment.
@@ -2175,8 +2447,8 @@ move_records() {
   for other_owner in "${!other_owners[@]}"; do
     record_unrecorded "$other_owner"
     if [[ $other_owner != "$deployment" ]]; then
-      rm -rf -- "${owners:?}/$deployment" # it has no services
-      mv -T -- "$owners/$other_owner" "$owners/$deployment"
+      rm -rf -- "${path_of[records]}" # it has no services
+      mv -T -- "${layout[records]/<deployment>/$other_owner}" "${path_of[records]}"
     fi
   done
 }
@@ -2195,57 +2467,34 @@ record_unrecorded() {
     fi
   done
   if ! has_history "$other_owner"; then
-    write_record "$other_owner/history" "$other_owner $host $other_owner::unknown"
+    write_record "${layout[history]/<deployment>/$other_owner}" "$other_owner $host $other_owner::unknown"
   fi
 }
 
 # record_service DEPLOYMENT SERVICE ID CONTAINER: adds a container, if ID is not empty, and the volumes of its service.
 record_service() {
   local other=$1 name=$2 id=$3 container_name=$4
+  local claim_file=${layout[claim]/<deployment>/$other} volumes_file=${layout[volumes]/<deployment>/$other}
   local -a lines=()
   if has_claim "$other" "$name"; then
-    mapfile -t lines <"$owners/$other/services/$name"
+    mapfile -t lines <"${claim_file/<service>/$name}"
   fi
-  if [[ -d $state_root/jobs/$name ]]; then
+  if [[ -d ${path_of[jobs]/<service>/$name} ]]; then
     lines+=("$container_name") # until it is deployed again, its timer creates containers without recording their IDs
   fi
-  write_record "$other/services/$name" "${lines[@]}" "$id"
+  write_record "${claim_file/<service>/$name}" "${lines[@]}" "$id"
 
-  if [[ -f $state_root/volumes/$name && ! -e $owners/$other/volumes/$name ]]; then
-    mapfile -t lines <"$state_root/volumes/$name"
-    write_record "$other/volumes/$name" "${lines[@]/#/- }"
+  if [[ -f ${path_of[known_volumes]/<service>/$name} && ! -e ${volumes_file/<service>/$name} ]]; then
+    mapfile -t lines <"${path_of[known_volumes]/<service>/$name}"
+    write_record "${volumes_file/<service>/$name}" "${lines[@]/#/- }"
   fi
-}
-
-# move_releases OLD_NAME
-move_releases() {
-  local old_name=$1 path target suffix
-  local old=$state_root/releases/$old_name new=$state_root/releases/$deployment
-  if [[ -d $old ]]; then
-    rm -rf -- "$new"
-    mv -T -- "$old" "$new"
-  fi
-  if [[ -L $state_root/tree/$old_name ]]; then
-    mv -T -- "$state_root/tree/$old_name" "$state_root/tree/$deployment"
-  fi
-
-  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/{services,former}/*; do
-    if target=$(readlink -- "$path") && [[ $target == "$old"/* ]]; then
-      replace_link "$new${target#"$old"}" "$path"
-    fi
-  done
-  for suffix in drained drained.next drained.watched drained.surge; do
-    if [[ -e $run_root/$old_name.$suffix ]]; then
-      mv -T -- "$run_root/$old_name.$suffix" "$run_root/$deployment.$suffix"
-    fi
-  done
 }
 
 # move_units OLD_NAME: renames the boot unit, and points it and the other units to the moved releases. A unit is
 # recognized by its command, because the name of one deployment can be a prefix of another's.
 move_units() {
   local old_name=$1 unit text
-  local command="^(Exec(Start|Stop)=$state_root/(tree|releases))/${old_name//./\\.}/"
+  local command="^(Exec(Start|Stop)=(${path_of[tree]%/*}|${path_of[releases]%/*}))/${old_name//./\\.}/"
   for unit in "$unit_directory"/herd-*.service; do
     grep -qsE -- "$command" "$unit" || continue
     text=$(sed -E "s#$command#\\1/$deployment/#" "$unit")
@@ -2290,7 +2539,7 @@ move_hosts_block() {
 # the same addresses, so nothing needs to be loaded. See load_firewall.sh.
 move_firewall_clients() {
   local pattern="^@${1//./\\.} " file
-  for file in "$system_root"/etc/herd/firewall/*.rules*; do
+  for file in "${path_of[firewall]}"/*.rules*; do
     if grep -qs -- "$pattern" "$file"; then
       write_durably "$file" 0644 "$(sed "s/$pattern/@$deployment /" "$file")"
     fi
@@ -2324,7 +2573,7 @@ add_runtime_file host/volume_files.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Files in directories that a container can write to. It can put a link, a FIFO or a device there at any time, so no
 # other module opens such a file.
-import common/files common/messages common/untrusted host/records
+import common/files common/messages common/paths common/untrusted
 
 # has_entry PATH: tests whether a directory has an entry of any type, which may be a broken link.
 has_entry() { [[ -L $1 || -e $1 ]]; }
@@ -2345,7 +2594,7 @@ count_volume_files() {
 # write_volume_file VOLUME NAME TEXT: replaces an entry of the volume's own directory with a file that has TEXT and a
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.
 write_volume_file() {
-  local file=$1/$2 temporary=$1/$2.$$-$RANDOM
+  local file=$1/$2 temporary=$1/$2.$BASHPID-$RANDOM
   if ! (umask 022 && dd of="$temporary" conv=excl,fsync status=none <<<"$3") ||
     ! rename_entry "$temporary" "$file"; then
     rm -f -- "$temporary"
@@ -2375,6 +2624,8 @@ require_no_escape() {
 # require_confined_link LINK: exits if a link, whose directory is canonical, is in a volume and leads out of it.
 require_confined_link() {
   local link=$1 storage
+  local -a volume_records
+  list_files volume_records volumes
   while read -r _ storage; do
     [[ $storage == /* ]] || continue
     storage=$(realpath --canonicalize-missing -- "$storage")
@@ -2382,7 +2633,7 @@ require_confined_link() {
       die "$could_not_run" "$link is a link that leads out of the volume $storage, so a container may have planted" \
         "it; nothing was changed. Remove it, or declare its target instead"
     fi
-  done < <(cat -- "$owners"/*/volumes/* 2>/dev/null)
+  done < <(print_files /dev/null "${volume_records[@]}")
 }
 END_OF_RUNTIME_FILE
 
@@ -2398,7 +2649,7 @@ add_runtime_file host/volume_states.sh <<'END_OF_RUNTIME_FILE'
 #   complete   It has all data of `peer_storage` on the host in `peers`. No client has had access yet.
 #   old        Its data has moved to that place. Nothing may start on it.
 #   restored   It is in use. The hosts in `peers` were lost before its restore, and do not know of that yet.
-import common/lists common/messages common/paths common/project host/records
+import common/lists common/messages common/paths host/records
 
 # The storage of each line, and its fields as ${state_of[STORAGE.FIELD]}. `name` is that of the volume, `service` is one
 # that writes to it, and `peers` is separated by commas. An unused field is `-`.
@@ -2408,7 +2659,7 @@ readonly state_fields=(state name service peers peer_storage)
 
 # Sets the variables above.
 read_volume_states() {
-  local file=$owners/$deployment/states
+  local file=${path_of[volume_states]}
   local -a words
   marked_storage=() state_of=()
   [[ -f $file ]] || return 0
@@ -2455,7 +2706,7 @@ save_volume_states() {
     done
     lines+=("$line")
   done
-  write_record "$deployment/states" "${lines[@]}"
+  write_record "${path_of[volume_states]}" "${lines[@]}"
 }
 
 # has_state STORAGE STATE...: tests whether a storage is in one of the states. They must have been read.
@@ -2476,16 +2727,16 @@ is_part_of() {
 # freeze_storage STORAGE...: freezes these volumes, and no others. The caller must hold the deployment lock.
 freeze_storage() {
   local token
-  read -r token _ <"$run_root/$deployment.deployment"
-  printf '%s\n' "$token" "$@" >"$run_root/$deployment.frozen"
+  read -r token _ <"${path_of[deployment_lock]}"
+  printf '%s\n' "$token" "$@" >"${path_of[frozen_volumes]}"
 }
 
 # is_frozen STORAGE: tests whether the holder of the deployment lock has frozen it, or a directory above it.
 is_frozen() {
   local token whole
   local -a lines
-  [[ -f $run_root/$deployment.frozen ]] && read -r token _ 2>/dev/null <"$run_root/$deployment.deployment" || return 1
-  mapfile -t lines <"$run_root/$deployment.frozen"
+  [[ -f ${path_of[frozen_volumes]} ]] && read -r token _ 2>/dev/null <"${path_of[deployment_lock]}" || return 1
+  mapfile -t lines <"${path_of[frozen_volumes]}"
   [[ ${lines[0]-} == "$token" ]] || return 1
   for whole in "${lines[@]:1}"; do
     if is_part_of "$1" "$whole"; then

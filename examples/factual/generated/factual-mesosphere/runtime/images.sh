@@ -126,7 +126,7 @@ import common/messages docker/client images/catalog images/options
 
 declare -gA builder_of=()       # by the name of each image that must be built
 declare -gA builder_versions=() # the results of builder_version
-buildkit_support=''             # `present` or `absent`, once has_buildkit has run
+buildkit_support=''             # `built-in`, `plugin` or `absent`, once has_buildkit has run
 builder_blockers=()             # why the builders that were checked cannot build the selected image
 
 # is_older VERSION MINIMUM
@@ -136,12 +136,16 @@ is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }
 has_buildkit() {
   if [[ -z $buildkit_support ]]; then
     buildkit_support=absent
-    if is_older "$(docker version --format '{{.Client.Version}}')" 23 || docker buildx version &>/dev/null; then
-      buildkit_support=present
+    if is_older "$(docker version --format '{{.Client.Version}}')" 23; then
+      buildkit_support=built-in
+    elif docker buildx version &>/dev/null; then
+      buildkit_support=plugin
     fi
   fi
-  [[ $buildkit_support == present ]]
+  [[ $buildkit_support != absent ]]
 }
+
+has_buildx() { has_buildkit && [[ $buildkit_support == plugin ]]; }
 
 # builder_version docker|buildah: returns the version in REPLY. Fails if buildah is not installed.
 builder_version() {
@@ -367,6 +371,206 @@ print_build() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== images/cache.sh =================================================================================================
+add_runtime_file images/cache.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Limiting the build cache of a server to the records of the last two builds of each image.
+#
+# Only herdc's own records are deleted: one of its builds has made them while no other build was running, and no other
+# build has used them since. Any doubt or error leaves a record in the cache. The ledger has these entries:
+#
+#   record.ID                    the record is herdc's, as long as its count of uses has this value
+#   last.DEPLOYMENT.IMAGE        the IDs of the records that the last successful build of the image needs
+#   previous.DEPLOYMENT.IMAGE    the same for the build before it
+#   failed.DEPLOYMENT.IMAGE      the same for the last build, if it has failed
+#   reference.DEPLOYMENT.IMAGE   the reference of the last successful build, which changes with the Dockerfile
+import common/messages common/paths common/project docker/build_cache images/builders images/catalog
+
+declare -gA cache_ledger=()
+declare -gA uses_before_build=() # a copy of `cache_uses`
+busy_before_build=''             # a copy of `busy_cache_records`
+is_cache_watched=''
+used_cache_records=() # the IDs of those that the build has made or used
+
+# The cache of a workstation belongs to its user, like the images there.
+is_server_engine() { [[ -d $state_root || ${DOCKER_HOST:-unix://} != unix://* ]]; }
+
+# list_cache_of BUILDER
+list_cache_of() {
+  local lister=$1
+  if [[ $lister == buildkit ]] && has_buildx; then
+    lister=buildx
+  fi
+  if ! list_cache_records "$lister"; then
+    log "cannot list the build cache, so the records of this build stay in it"
+    return 1
+  fi
+}
+
+# watch_build_cache BUILDER: call it just before a build of the selected image.
+watch_build_cache() {
+  local builder=$1 id
+  is_cache_watched=''
+  is_server_engine && list_cache_of "$builder" || return 0
+  is_cache_watched=yes
+  busy_before_build=$busy_cache_records
+  uses_before_build=()
+  for id in "${!cache_uses[@]}"; do
+    uses_before_build[$id]=${cache_uses[$id]}
+  done
+}
+
+# trim_build_cache BUILDER LOG_FILE STATUS: call it just after that build, with the builder's output and exit status.
+trim_build_cache() {
+  local builder=$1 log_file=$2 status=$3
+  local -a expired
+  [[ -n $is_cache_watched ]] && list_cache_of "$builder" || return 0
+  if [[ $builder == legacy ]]; then
+    find_legacy_records "$log_file" "$status"
+  elif [[ $builder == buildah ]]; then
+    find_buildah_records "$log_file"
+  elif ! find_buildkit_records "$log_file"; then
+    log "another build was running, so the records of this build stay in the build cache"
+    return 0
+  fi
+
+  cache_ledger=()
+  read_cache_ledger "$builder" cache_ledger
+  update_own_records
+  record_cache_needs "$status"
+  list_expired_records expired
+  if ! write_cache_ledger "$builder" cache_ledger || ! delete_cache_records "$builder" "${expired[@]}"; then
+    log "cannot trim the build cache (see Docker's error above)"
+  fi
+}
+
+# --- The records of one build. Each function sets `used_cache_records`. ---
+
+# find_buildkit_records LOG_FILE: fails if another build has overlapped this one. Such a build holds records at the
+# start or at the end, or else it has loaded its own Dockerfile in between.
+find_buildkit_records() {
+  local log_file=$1 id uses loads=0 own_loads
+  local dockerfile_source='^(local source for dockerfile|git snapshot|http url http://build)'
+  used_cache_records=()
+  for id in "${!cache_uses[@]}"; do
+    uses=$((${cache_uses[$id]} - ${uses_before_build[$id]:-0}))
+    [[ $uses != 0 || -z ${uses_before_build[$id]-} ]] || continue
+    used_cache_records+=("$id")
+    if [[ ${cache_descriptions[$id]} =~ $dockerfile_source ]]; then
+      loads=$((loads + uses))
+    fi
+  done
+  [[ $busy_cache_records == "$busy_before_build" ]] || return 1
+  ((loads > 1)) || return 0
+
+  # The frontend of a `# syntax` line may load the Dockerfile again, and ADD can load a git repository.
+  own_loads=$(grep -E '^#[0-9]+ (\[internal\] load build definition|git://)' "$log_file" | sort -u | wc -l)
+  ((loads <= own_loads))
+}
+
+# find_legacy_records LOG_FILE STATUS: the builder prints the image of each step. Those of the last stage are parts of
+# the result, and are removed with it.
+find_legacy_records() {
+  local log_file=$1 status=$2 line
+  local -a stage=()
+  used_cache_records=()
+  while IFS= read -r line; do
+    if [[ ${line^^} =~ ^STEP\ [0-9]+/[0-9]+\ :\ FROM ]]; then
+      used_cache_records+=("${stage[@]}")
+      stage=()
+    elif [[ $line =~ ^\ ---\>\ ([0-9a-f]{12})$ && -n ${cache_uses[${BASH_REMATCH[1]}]-} ]]; then
+      stage+=("${BASH_REMATCH[1]}")
+    fi
+  done <"$log_file"
+  if ((status != 0)); then
+    used_cache_records+=("${stage[@]}")
+  fi
+}
+
+# find_buildah_records LOG_FILE: buildah prints the image of each step too.
+find_buildah_records() {
+  local log_file=$1 line
+  used_cache_records=()
+  while IFS= read -r line; do
+    if [[ $line =~ ^--\>\ ([0-9a-f]{11})[0-9a-f]?$ && -n ${cache_uses[${BASH_REMATCH[1]}]-} ]]; then
+      used_cache_records+=("${BASH_REMATCH[1]}")
+    fi
+  done <"$log_file"
+}
+
+# --- The ledger ---
+
+# Adds the new records to the ledger, and drops those that are gone or that another build has used.
+update_own_records() {
+  local key id
+  for key in "${!cache_ledger[@]}"; do
+    [[ $key == record.* ]] || continue
+    id=${key#record.}
+    if [[ -n ${cache_uses[$id]-} && ${cache_ledger[$key]} == "${uses_before_build[$id]-}" ]]; then
+      cache_ledger[$key]=${cache_uses[$id]}
+    else
+      unset 'cache_ledger[$key]'
+    fi
+  done
+
+  for id in "${used_cache_records[@]}"; do
+    if [[ -z ${uses_before_build[$id]-} ]]; then
+      cache_ledger[record.$id]=${cache_uses[$id]}
+    fi
+  done
+}
+
+# record_cache_needs STATUS: adds the build to the ledger. A failed one does not displace the successful ones.
+record_cache_needs() {
+  local status=$1 key=$deployment.$selected_name id step
+  local -a needed=("${used_cache_records[@]}")
+  local -A is_step_used=()
+  if ((status != 0)); then
+    cache_ledger[failed.$key]=${needed[*]}
+    return 0
+  fi
+
+  # BuildKit does not touch a stage whose results are cached in a later stage. The next change may need it again.
+  for id in "${used_cache_records[@]}"; do
+    step=${cache_descriptions[$id]}
+    is_step_used["step $step"]=yes
+  done
+  if [[ ${cache_ledger[reference.$key]-} == "$selected_reference" ]]; then
+    for id in ${cache_ledger[last.$key]-}; do
+      step=${cache_descriptions[$id]-}
+      if [[ -n $step && -z ${is_step_used["step $step"]-} ]]; then
+        needed+=("$id")
+      fi
+    done
+  fi
+
+  cache_ledger[previous.$key]=${cache_ledger[last.$key]-}
+  cache_ledger[last.$key]=${needed[*]}
+  cache_ledger[failed.$key]=''
+  cache_ledger[reference.$key]=$selected_reference
+}
+
+# list_expired_records ARRAY_NAME: fills an array with the IDs of herdc's records that no image needs.
+list_expired_records() {
+  local -n expired_ids=$1
+  local key id
+  local -A is_needed=()
+  for key in "${!cache_ledger[@]}"; do
+    [[ $key =~ ^(last|previous|failed)\. ]] || continue
+    for id in ${cache_ledger[$key]}; do
+      is_needed[$id]=yes
+    done
+  done
+
+  expired_ids=()
+  for id in "${!cache_uses[@]}"; do
+    if [[ -n ${cache_ledger[record.$id]-} && -z ${is_needed[$id]-} ]]; then
+      expired_ids+=("$id")
+    fi
+  done
+}
+END_OF_RUNTIME_FILE
+
 # ==== images/catalog.sh ===============================================================================================
 add_runtime_file images/catalog.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -456,7 +660,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file images/checkout.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Build contexts in the project's checkout. The "checkout digest" of an image covers its context and those of its
-# parents, and is empty if none of them has one. herdc computes the same digest.
+# parents, and is empty if none of them has one. herdc computes the same digest, and passes it in
+# HERD_CHECKOUT_DIGESTS, as words NAME=DIGEST.
 import common/messages images/catalog images/context_files images/options
 
 checkout_root=''                # the directory with the herd sources, once it has been found
@@ -476,7 +681,11 @@ find_checkout_digest() {
   if [[ -n $context ]]; then
     check_ignore_file
   fi
-  digest=$(digest_context '') || die "$could_not_run" "cannot read the context of image $selected_name"
+  if [[ " ${HERD_CHECKOUT_DIGESTS-}" =~ \ "$selected_name"=(sha256:[0-9a-f]{64}) ]]; then
+    digest=${BASH_REMATCH[1]}
+  else
+    digest=$(digest_context '') || die "$could_not_run" "cannot read the context of image $selected_name"
+  fi
   checkout_digests[$selected_name]=$digest
 }
 
@@ -735,6 +944,10 @@ declare -gA reason_to_keep=() # by the ID of the image; a later reason replaces 
 declare -gA has_run_here=()   # the images that a service on this host has run, by ID
 neighbor_records=()           # the record directories of the other deployments on this host
 
+# The results of list_built_images.
+built_images=''          # a line "REPOSITORY TAG DIGEST ID" for each name of each image
+declare -gA built_ids=() # the ID of each image, by itself and by NAME:TAG without the registry
+
 gc_usage() {
   cat <<END
 Usage: $script_name [--dry-run]
@@ -764,10 +977,11 @@ gc_main() {
       *) die "$could_not_run" "unknown option $word; see --help" ;;
     esac
   done
-  require_docker
+  require_docker_client
   ((EUID == 0)) ||
     die "$could_not_run" "run this script as root: it reads the rollback images of services from /var/lib/herd"
 
+  list_built_images
   find_neighbors
   keep_images_of_services
   keep_configured_images
@@ -775,10 +989,24 @@ gc_main() {
   remove_unused_images "$is_dry_run"
 }
 
+# Lists the candidates before their users, so that an image which arrives in between is no candidate.
+list_built_images() {
+  local repository tag id
+  built_images=$(exec timeout 60 docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
+    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}' </dev/null) || die_without_docker "cannot list the images"
+  while read -r repository tag _ id; do
+    [[ -n $id ]] || continue
+    built_ids[$id]=$id
+    built_ids["${repository##*/}:$tag"]+=" $id" # several registries may have this name
+  done <<<"$built_images"
+}
+
 find_neighbors() {
   local history
-  for history in "$state_root"/owners/*/history; do
-    if [[ -e $history && $(<"$history") != *" $identity" ]]; then
+  local -a histories
+  list_files histories history
+  for history in "${histories[@]}"; do
+    if [[ $(<"$history") != *" $identity" ]]; then
       neighbor_records+=("${history%/*}")
     fi
   done
@@ -787,10 +1015,15 @@ find_neighbors() {
 # state/SERVICE.images lists the images that a service has run, the newest first.
 keep_images_of_services() {
   local file name text id neighbor
-  local -a ids
-  for file in "$state_root"/state/*.images; do
-    [[ -e $file ]] || continue
-    text=$(cat -- "$file") || die "$could_not_run" "cannot read $file; run this script as root"
+  local -a ids files
+  if [[ -r ${path_of[former_images]} ]]; then
+    for id in $(<"${path_of[former_images]}"); do
+      has_run_here[$id]=yes
+    done
+  fi
+  list_files files images
+  for file in "${files[@]}"; do
+    { [[ -f $file && -r $file ]] && text=$(<"$file"); } || die "$could_not_run" "cannot read $file"
     read -r -d '' -a ids <<<"$text" || true # there is no delimiter to find
     for id in "${ids[@]}"; do
       has_run_here[$id]=yes
@@ -808,21 +1041,25 @@ keep_images_of_services() {
 
 # Keeps the builds that herd.lock records, and those that it may be about to record.
 keep_configured_images() {
-  local key name
+  local key name id
   local -A is_recorded=()
   for key in "${!recorded[@]}"; do
     is_recorded[${key%@*}]=yes
-    if find_local_image "${recorded[$key]%%,*}"; then
+    id=${recorded[$key]%%,*}
+    if [[ -n ${built_ids[$id]-} ]]; then
+      keep_images "in the current configuration" "$id"
+    elif find_by_configuration "$id"; then
       keep_images "in the current configuration" "$REPLY"
     fi
   done
 
   for name in "${image_names[@]}"; do
-    image_id_of "${reference_of[$name]}" || continue
-    # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
-    if [[ -z ${is_recorded[$name]-} || -z ${has_run_here[$REPLY]-} ]]; then
-      keep_images "in the current configuration" "$REPLY"
-    fi
+    for id in ${built_ids[${reference_of[$name]##*/}]-}; do
+      # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
+      if [[ -z ${is_recorded[$name]-} || -z ${has_run_here[$id]-} ]]; then
+        keep_images "in the current configuration" "$id"
+      fi
+    done
   done
 }
 
@@ -846,11 +1083,9 @@ keep_images() {
 
 # remove_unused_images IS_DRY_RUN: fails if an image could not be removed.
 remove_unused_images() {
-  local is_dry_run=$1 listing repository tag digest id name status=$converged
+  local is_dry_run=$1 repository tag digest id name
   local -A is_seen=()
-  listing=$(docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
-    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}') || die "$could_not_run" "failed to list images"
-
+  local -a unused=()
   while read -r repository tag digest id; do
     removable_name "$repository" "$tag" "$digest" "$id" || continue
     name=$REPLY
@@ -864,12 +1099,12 @@ remove_unused_images() {
       print_line "$name: keep (may belong to another deployment)"
     else
       print_line "$name: remove"
-      if [[ -z $is_dry_run ]] && ! docker_quiet image rm "$name"; then
-        status=$failed
-      fi
+      unused+=("$name")
     fi
-  done <<<"$listing"
-  return "$status"
+  done <<<"$built_images"
+
+  [[ -z $is_dry_run && ${#unused[@]} != 0 ]] || return 0
+  docker_quiet image rm "${unused[@]}" || return "$failed" # it continues after an error
 }
 
 # removable_name REPOSITORY TAG DIGEST ID: returns in REPLY the name by which to remove an image. Fails for an image
@@ -1172,14 +1407,14 @@ add_runtime_file images/run_builder.sh <<'END_OF_RUNTIME_FILE'
 # Building the selected image. Whichever builder runs, the image ends up in the Docker engine.
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
-# to which the builder writes the ID of the image.
+# which receives the ID of the image.
 import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
-import images/builders images/catalog images/checkout images/options
+import images/builders images/cache images/catalog images/checkout images/engine images/options
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
 # is on an image that this script has not built.
 run_builder() {
-  local is_tag_foreign=$1 work engine_id
+  local is_tag_foreign=$1 work builder=legacy engine_id status=0
   work=$(mktemp -d) && work=$(realpath -- "$work") || return
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf -- ${work@Q}" EXIT
@@ -1192,18 +1427,27 @@ run_builder() {
   if [[ -n $build_network ]] && ! is_hermetic; then
     arguments+=("--network=$build_network")
   fi
-  arguments+=(--iidfile "$work/id" --file "$work/Dockerfile")
+  if [[ ${builder_of[$selected_name]} == buildah ]]; then
+    builder=buildah
+  elif has_buildkit; then
+    builder=buildkit
+  fi
+  if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
+    arguments+=(--iidfile "$work/id")
+  fi
+  arguments+=(--file "$work/Dockerfile")
 
   forget_image "$selected_reference" # the builder moves the tag
-  if [[ ${builder_of[$selected_name]} == buildah ]]; then
-    build_with_buildah "$work" "${arguments[@]}" 2>&1 | cat -v || return
-  elif has_buildkit; then
-    build_with_buildkit "$work" "${arguments[@]}" 2>&1 | cat -v || return
-  else
-    build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" 2>&1 | cat -v || return
-  fi
+  watch_build_cache "$builder"
+  case $builder in
+    buildah) build_with_buildah "$work" "${arguments[@]}" ;;
+    buildkit) build_with_buildkit "$work" "${arguments[@]}" ;;
+    legacy) build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" ;;
+  esac 2>&1 | cat -v | tee -- "$work/log" || status=$?
+  trim_build_cache "$builder" "$work/log" "$status"
+  ((status == 0)) || return "$status"
 
-  find_local_image "$(<"$work/id")" || return
+  find_built_image "$work" || return
   engine_id=$REPLY
   rm -rf -- "$work"
   if [[ -n $is_host_image ]]; then
@@ -1212,8 +1456,28 @@ run_builder() {
   REPLY=$engine_id
 }
 
+# find_built_image WORK: returns the engine's ID in REPLY. If buildx has reported both digests of an image in the
+# containerd store, that saves an export.
+find_built_image() {
+  local work=$1 metadata manifest
+  local digest='": *"(sha256:[0-9a-f]{64})"'
+  if [[ -s $work/metadata.json ]]; then
+    metadata=$(<"$work/metadata.json")
+    if [[ $metadata =~ \"containerimage\.digest$digest ]]; then
+      manifest=${BASH_REMATCH[1]}
+      if [[ $metadata =~ \"containerimage\.config\.digest$digest && ${BASH_REMATCH[1]} != "$manifest" ]]; then
+        remember_configuration "$manifest" "${BASH_REMATCH[1]}"
+      fi
+      if find_local_image "$manifest"; then
+        return 0
+      fi
+    fi
+  fi
+  find_local_image "$(<"$work/id")"
+}
+
 # fill_work_directory WORK: the context is copied, because the file modes of a checkout depend on the umask and would
-# become part of the image.
+# become part of the image. The copy is hashed, so that an edit in the meantime cannot end up under the wrong digest.
 fill_work_directory() {
   local work=$1 generated=$images_directory/$selected_name digest
   mkdir -m 0755 -- "$work/context" || return
@@ -1234,9 +1498,13 @@ fill_work_directory() {
 # build_with_buildkit WORK ARG...
 build_with_buildkit() {
   local work=$1
+  local -a arguments=("${@:2}")
   pull_private_bases "$work/Dockerfile"
+  if [[ -n $has_containerd_store ]] && has_buildx; then
+    arguments+=(--metadata-file "$work/metadata.json")
+  fi
   # An attestation would give each build another digest in the containerd image store.
-  DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "${@:2}" "$work/context"
+  DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "${arguments[@]}" "$work/context"
 }
 
 # build_with_legacy_builder WORK IS_TAG_FOREIGN ARG...
@@ -1266,7 +1534,7 @@ pull_private_bases() {
 # build_with_buildah WORK ARG...: buildah has an image store of its own, so the parents are copied there, and the result
 # is copied back.
 build_with_buildah() {
-  local work=$1 parent
+  local work=$1 parent id
   for parent in "${selected_parents[@]}"; do
     docker save --output "$work/parent.tar" "${reference_of[$parent]}" || return
     buildah_archive pull --quiet "docker-archive:$work/parent.tar" >/dev/null || return
@@ -1274,8 +1542,10 @@ build_with_buildah() {
 
   # The OCI format cannot store HEALTHCHECK and SHELL.
   with_login '' buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" \
-    "${@:2}" "$work/context" || return
-  buildah_archive push --quiet "$(<"$work/id")" "docker-archive:$work/image.tar:$selected_reference" || return
+    "${@:2}" "$work/context" | tee -- "$work/output" || return
+  id=$(tail -n 1 -- "$work/output") || return
+  echo "sha256:$id" >"$work/id" || return
+  buildah_archive push --quiet "sha256:$id" "docker-archive:$work/image.tar:$selected_reference" || return
   docker_quiet load --input "$work/image.tar"
 }
 

@@ -2,10 +2,6 @@
 # The entry point of herdc's runtime, the Bash library behind the generated scripts. A script sources this file, and
 # then imports the modules that it needs. herdc links each folder of the library into one file, runtime/FOLDER.sh.
 
-if declare -F import >/dev/null; then
-  return # a probe sources several scripts in one process
-fi
-
 # The directory that contains runtime/. Links are resolved once, because a deployment may switch them during a run.
 generated_directory=$(CDPATH='' cd -P -- "${BASH_SOURCE[0]%runtime/import.sh}." && pwd)
 
@@ -16,31 +12,49 @@ declare -gA imported_modules=()
 is_importing=''
 module_directory='' # holds copies of the modules during an import; empty if it could not be created
 
+# use_generated_directory DIRECTORY: switches to another generated directory, which must have the same runtime.
+use_generated_directory() {
+  CDPATH='' cd -P -- "$1" || return
+  generated_directory=$PWD
+  cd -- "$OLDPWD"
+}
+
+# is_imported FOLDER/MODULE
+is_imported() { [[ -n ${imported_modules[$1]-} ]]; }
+
 # import FOLDER/MODULE...: runs each module, unless that has been done before. The first call clears the EXIT trap.
 import() {
   local module
+  local -a missing=()
   for module in "$@"; do
-    if [[ -n ${imported_modules[$module]-} ]]; then
+    if is_imported "$module"; then
       continue
     elif [[ -n $is_importing ]]; then
       run_module "$module"
     else
-      run_from_copies "$module"
+      missing+=("$module")
     fi
   done
+  if ((${#missing[@]} > 0)); then
+    run_from_copies "${missing[@]}"
+  fi
 }
 
-# run_from_copies FOLDER/MODULE: Bash has no `#line` directive. Its errors name the file from which a function was
+# run_from_copies FOLDER/MODULE...: Bash has no `#line` directive. Its errors name the file from which a function was
 # sourced, even after that file is deleted. So each module is sourced from a temporary copy with its own name.
 run_from_copies() {
-  local earlier_imports=${#imported_modules[@]}
+  local earlier_imports=${#imported_modules[@]} module
   create_module_directory 2>/dev/null || true # the disk may be full or read-only
   if ((earlier_imports == 0)); then
     trap remove_module_directory EXIT
   fi
 
   is_importing=yes
-  run_module "$1"
+  for module in "$@"; do
+    if ! is_imported "$module"; then
+      run_module "$module"
+    fi
+  done
   is_importing=''
 
   remove_module_directory
@@ -53,7 +67,8 @@ create_module_directory() {
   local -a folders=("$generated_directory"/runtime/*.sh)
   folders=("${folders[@]##*/}")
   module_directory=$(command -p mktemp -d "${TMPDIR:-/tmp}/herd-runtime.XXXXXX") || return
-  (CDPATH='' cd -- "$module_directory" && command -p mkdir -- "${folders[@]%.sh}")
+  folders=("${folders[@]/#/"$module_directory"/}")
+  command -p mkdir -- "${folders[@]%.sh}"
 }
 
 remove_module_directory() {

@@ -188,7 +188,7 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if is_guard && { [[ $job_action != keep ]] || find_guard_argument; }; then
+  if is_guard_due; then
     job_action=run
     return 0
   elif succeeded_at "$job_key"; then
@@ -199,13 +199,25 @@ decide_to_run() {
   fi
 
   job_action=run
-  if [[ ($run_state == running || $run_state == ended) && $run_key == "$job_key" ]]; then
+  if has_unrecorded_run; then
     add_change "an earlier deployment started this run; it is repeated only if it failed"
   elif [[ ${last_run[result]} == succeeded ]]; then
     add_change "the data is older than the last run, which ended ${last_run[detail]}"
   elif [[ ${last_run[key]} == "$job_key" ]]; then
     add_change "the last run failed ${last_run[detail]}"
   fi
+}
+
+# Tests whether the job is a guard that has changed, or that has to claim or to initialize a volume.
+is_guard_due() {
+  is_guard || return 1
+  [[ $job_action != keep ]] || find_guard_argument
+}
+
+# Tests whether a run of the present definition has started, and has no recorded result yet.
+has_unrecorded_run() {
+  [[ $run_key == "$job_key" ]] || return 1
+  [[ $run_state == running || $run_state == ended ]]
 }
 
 # --- Health ---
@@ -264,7 +276,7 @@ job_key=''         # a hash of what the job does; a job without a schedule runs 
 job_description='' # the contents for the file `definition`
 
 # Sets `job_directory`.
-locate_job() { job_directory=$state_root/jobs/$service; }
+locate_job() { job_directory=${path_of[jobs]/<service>/$service}; }
 
 # Sets `job_key` and `job_description`. The desired state must have been loaded.
 describe_job() {
@@ -297,8 +309,8 @@ print_job_identity() {
 # write_job_file NAME TEXT
 write_job_file() {
   local file=$job_directory/$1
-  { make_state_directory jobs && make_state_directory "jobs/$service" && write_durably "$file" 0644 "$2"; } ||
-    die "$failed" "cannot write $file"
+  { make_state_directory jobs && make_private_directory "$job_directory" &&
+    write_durably "$file" 0644 "$2"; } || die "$failed" "cannot write $file"
 }
 END_OF_RUNTIME_FILE
 
@@ -359,8 +371,7 @@ Options:
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
   --checks        With --status --json, run the checks too
-  --images        List the job's image
-  --pull          Only fetch that image
+  --pull          Only fetch the job's image
   --init-volume=[HOST:]VOLUME
                   Accept that VOLUME has lost its data on this host; deletes nothing
   --allow-data-change=VOLUME
@@ -421,7 +432,7 @@ run_job_command() {
   identify_service
 
   case $mode in
-    images | pull) load_definition ;;
+    pull) load_definition ;;
     up | run | plan | status | describe | receive)
       load_desired_state "${further_args[@]}"
       describe_job
@@ -433,7 +444,6 @@ run_job_command() {
     plan) plan_job ;;
     status) show_job_status ;;
     describe) describe_job_state ;;
-    images) for_each_image echo ;;
     pull) pull_images ;;
     execute) execute ;;
     receive) receive_volume_here ;;
@@ -511,7 +521,7 @@ await_earlier_run() {
 
 install_job() {
   update_job_inputs
-  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the job's image"
+  record_image || log_error "cannot write to ${path_of[state]%/*}: a cleanup may remove the job's image"
   if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
     create_job_container # through its container, --prune finds a job that has never run
   fi
@@ -533,7 +543,7 @@ update_job_access() {
 }
 
 update_job_inputs() {
-  if find_input_changes || [[ -z $desired_inputs && -e $state_root/state/$service ]]; then
+  if find_input_changes || [[ -z $desired_inputs && -e ${path_of[state]/<service>/$service} ]]; then
     prepare_network # for the validation of the files
     stage_inputs
     install_inputs
@@ -656,7 +666,7 @@ add_runtime_file job/results.sh <<'END_OF_RUNTIME_FILE'
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
 import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings docker/flush
+import service/containers service/description service/settings docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -721,6 +731,8 @@ read_ended_run() {
     reason='stopped by a shutdown' # it has not finished its work, even if it has exited with status 0
   elif [[ $reason == 'exit code 0' ]] && has_stop_flag "$id" true; then
     reason='stopped before its end'
+  elif [[ $reason == 'exit code 0' ]] && may_have_been_shut_down "$id"; then
+    reason='Docker has restarted without live-restore, and may have stopped it'
   fi
   if [[ $reason == 'exit code 0' ]]; then
     set_last_run "$id" "$run_key" succeeded "$ended"
@@ -817,7 +829,8 @@ run_lock='' # the file descriptor of the lock that is held during a run
 
 # lock_run wait|refuse: takes that lock. If a run is in progress, waits for it, or exits with status 3.
 lock_run() {
-  exec {run_lock}>"$run_root/$first_name-$service.running"
+  local file=${layout[job_lock]/<deployment>/$first_name}
+  exec {run_lock}>"${file/<service>/$service}"
   if flock --nonblock "$run_lock"; then
     if exists "$service" && is_running "${id_of[$service]}"; then
       forget_details "${id_of[$service]}" # its run may have ended since it was inspected
@@ -828,7 +841,9 @@ lock_run() {
     die "$waiting" "job $service is already running"
   fi
   log "waiting for the run that is in progress"
+  show_activity "waiting for the run of $service that is in progress"
   flock "$run_lock"
+  end_activity
   require_inventory
 }
 
@@ -887,6 +902,7 @@ announce_running() {
 finish_run() {
   local id status
   while [[ $run_state == running ]]; do
+    show_activity "waiting until job $service has finished"
     id=${id_of[$service]} status=0
     wait_for_container "$id" || status=$?
     if ((status == 124)); then
@@ -956,11 +972,11 @@ unit_file() {
 # Returns in REPLY a path of this script that stays valid across deployments. machines/deploy.sh links each job to the
 # release that deployed it. Without it, prepare.sh links the generated directory.
 installed_script() {
-  local links=$state_root/releases/$deployment/services
+  local links=${path_of[deployed]%/*}
   if [[ -n ${HERD_RELEASE-} || $generated_directory/../services -ef $links ]]; then
     REPLY=$links/$service/core/$service.sh
   else
-    REPLY=$state_root/tree/$deployment/core/$service.sh
+    REPLY=${path_of[tree]}/core/$service.sh
   fi
 }
 

@@ -378,6 +378,7 @@ def without_internal_names:
 $ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
 | (.has_data, .claimable) |= (. != "")
 | .hosts |= (. // "" | split(" "))
+| .changed_secrets |= (split(" ") | unique)
 | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
   else .action = if $health == "absent" then "add" else "update" end end
 | with_entries(select(.value | IN("", [], false) | not))
@@ -629,7 +630,7 @@ credential() {
   local secret=$1 service=${2-$scheduler} path
   [[ $secret != - ]] || return 0
   for path in "${secret_files[$secret]-}" "${HERD_SECRETS:+$HERD_SECRETS/$secret}" \
-    "$state_root"/{,env-}secrets/"$service/$secret"; do
+    "${path_of[secrets]/<service>/$service}/$secret" "${path_of['env-secrets']/<service>/$service}/$secret"; do
     if [[ -r $path ]]; then
       printf '%s\n' "$path"
       return 0
@@ -1404,7 +1405,7 @@ describe() {
   local -a members=(
     --arg kind "$kind" --arg scheduler "$scheduler" --arg id "$id" --arg method "$method" --arg health "$health"
     --arg summary "$summary" --arg drift "$drift" --arg notes "$notes" --arg error "$error"
-    --arg last_run "$last_run" --arg next_run "$next_run"
+    --arg last_run "$last_run" --arg next_run "$next_run" --arg changed_secrets "$changed_secrets"
   )
   if is_read_only && [[ $kind == app ]]; then
     members+=(--arg hosts "$hosts")
@@ -1513,6 +1514,19 @@ print_secret() {
     printf %s "$REPLY"
   fi
 }
+
+# note_other_value NAME: reports that the scheduler stores another value of a secret, or of one of the
+# `secret_templates`. The name of a template is a digest of its text, so any of its secrets may have changed.
+note_other_value() {
+  local rest=${secret_templates[$1]-} placeholder='[$][{]secret:([^|}]+)(.*)'
+  if [[ -z $rest ]]; then
+    add_changed_secret "$1"
+  fi
+  while [[ $rest =~ $placeholder ]]; do
+    rest=${BASH_REMATCH[2]}
+    add_changed_secret "${BASH_REMATCH[1]}"
+  done
+}
 END_OF_RUNTIME_FILE
 
 # ==== launcher/state.sh ===============================================================================================
@@ -1546,6 +1560,8 @@ drift=''   # explains why that is not the declared count
 record=''  # the new launch record, as JSON
 blocker='' # why there is no rollback
 
+changed_secrets='' # the names of those of which the scheduler stores another value, separated by spaces
+
 # The health.
 health=''
 failures=''             # the errors of tasks
@@ -1558,7 +1574,7 @@ hosts=''                # the host of each running task
 
 reset_state() {
   exists='' marker='' marked='' live_count='' owner='' recorded_digest='' recorded_count=''
-  declared_count='' digest='' method='' drift=''
+  declared_count='' digest='' method='' drift='' changed_secrets=''
   health='' failures='' causes='' last_run='' next_run='' summary=''
 }
 
@@ -1593,6 +1609,7 @@ set_health() { health=$1; }
 set_failures() { failures=$1; }
 set_causes() { causes=$1; }
 set_summary() { summary=$1; }
+add_changed_secret() { changed_secrets+=${changed_secrets:+ }$1; }
 
 add_change() { printf '%s\n' "$*" >>"$work/changes"; }
 

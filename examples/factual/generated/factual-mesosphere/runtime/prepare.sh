@@ -73,7 +73,7 @@ Before=docker.service mesos-agent.service mesos-slave.service nomad.service
 
 [Service]
 Type=oneshot
-ExecStart=$state_root/tree/$deployment/machines/$1/prepare.sh --names
+ExecStart=${path_of[tree]}/machines/$1/prepare.sh --names
 
 [Install]
 WantedBy=multi-user.target
@@ -97,7 +97,7 @@ prepare_watcher() {
 # print_watcher_unit GROUP BOOT_UNIT: systemd stops units in reverse order, so the boot unit has ended before this one
 # stops, and Docker and the network are still there. It does not require Docker, whose restart would then restart it.
 print_watcher_unit() {
-  local script=$state_root/tree/$deployment/core/$1-up.sh
+  local script=${path_of[tree]}/core/$1-up.sh
   cat <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
@@ -120,7 +120,7 @@ END
 }
 
 link_generated_directory() {
-  local link=$state_root/tree/$deployment
+  local link=${path_of[tree]}
   [[ -z ${HERD_RELEASE-} ]] || return 0 # machines/deploy.sh sets this variable, and manages the link itself
   [[ $(readlink -- "$link") != "$generated_directory" ]] || return 0
   begin_change "update in place: $link, the link from which the services of $deployment start at boot" || return 0
@@ -224,7 +224,7 @@ add_runtime_file prepare/daemon_json.sh <<'END_OF_RUNTIME_FILE'
 import common/lists common/messages common/paths docker/client
 import prepare/dockerd prepare/log_limits prepare/packages prepare/steps
 
-readonly daemon_file=$system_root/etc/docker/daemon.json
+readonly daemon_file=${path_of[daemon_json]}
 
 declare -gA daemon_settings=() # those of the file that matter here; see read_settings.jq
 missing_settings=()            # the names of those to add; add_settings.jq has the values
@@ -459,10 +459,9 @@ import common/paths
 
 # Returns the PID of dockerd in REPLY. Fails if there is no PID file.
 pid_of_dockerd() {
-  local file=$system_root/run/docker.pid
   REPLY=''
-  if [[ -r $file ]]; then
-    read -r REPLY <"$file" || true # the file has no final newline
+  if [[ -r $dockerd_pid_file ]]; then
+    read -r REPLY <"$dockerd_pid_file" || true # the file has no final newline
   fi
   [[ -n $REPLY ]]
 }
@@ -1103,7 +1102,7 @@ add_runtime_file prepare/log_limits.sh <<'END_OF_RUNTIME_FILE'
 # Making new log limits take effect. dockerd applies them only at startup, and not on a reload.
 import common/files common/paths prepare/dockerd prepare/steps
 
-readonly unlimited_logs_file=$run_root/unbounded # has the PID of a dockerd that runs without the limits
+readonly unlimited_logs_file=${path_of[unlimited_logs]} # has the PID of a dockerd that runs without the limits
 
 record_unlimited_logs() {
   mkdir -p -- "$run_root"
@@ -1257,7 +1256,7 @@ prepare_builder() {
 # Only updates /etc/hosts. At boot, all deployments of the host do that at once.
 prepare_names() {
   mkdir -p -- "$run_root"
-  exec 8>"$run_root/hosts.lock"
+  exec 8>"${path_of[hosts_lock]}"
   flock 8
   prepare_hosts_file
 }
@@ -1399,7 +1398,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 Environment=HERD_HOST=$host
-ExecStart=$state_root/tree/$deployment/machines/$1/report.sh
+ExecStart=${path_of[tree]}/machines/$1/report.sh
 TimeoutStartSec=10min
 SyslogLevel=notice
 LogLevelMax=notice

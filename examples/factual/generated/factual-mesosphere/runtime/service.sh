@@ -40,7 +40,7 @@ require_adoptable() {
       "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   require_same_mounts "$id"
   require_whole_project
-  if ! has_completed "$id"; then # its successor does the same work again
+  if ! seems_completed "$id"; then # its successor does the same work again
     require_no_changed_files "$id"
   fi
 }
@@ -128,7 +128,7 @@ add_runtime_file service/anonymous_volumes.sh <<'END_OF_RUNTIME_FILE'
 #
 # Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
 # keeps those of its first container instead. They are recorded, because that container may be removed.
-import common/messages common/project docker/containers docker/volumes host/records host/volume_states
+import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
 import service/adoptable service/containers service/definition service/options service/phase service/settings
 
 # The results of find_anonymous_volumes, by the path in the container.
@@ -194,7 +194,7 @@ read_anonymous_mounts() {
 # read_anonymous_record NAMES: fills an associative array, by target, from the record.
 read_anonymous_record() {
   local -n recorded_at=$1
-  local file=$owners/$deployment/anonymous/$service name target
+  local file=${path_of[anonymous_volumes]/<service>/$service} name target
   [[ -f $file ]] || return 0
   while read -r name target; do
     if ! is_anonymous "$name" || [[ -z $target ]]; then
@@ -231,7 +231,7 @@ write_anonymous_record() {
     [[ $target != *$'\n'* ]] || continue
     lines+=("${volume_names[$target]} $target")
   done
-  update_record "$deployment/anonymous/$service" "${lines[@]}"
+  update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
 }
 END_OF_RUNTIME_FILE
 
@@ -239,13 +239,16 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/begin.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host docker/client docker/containers host/ownership service/contents
+import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
-import service/damage
+import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
+  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
+    refresh_facts
+  fi
   find_host
   set_log_prefix "$host $service"
   require_docker_client
@@ -279,10 +282,29 @@ lock_and_inspect() {
   if find_damaged_copy; then
     die_of_damaged_copy "$REPLY"
   fi
-  read_service_containers
+  require_inventory --keep-details
+  find_service_containers
+  forget_unreliable_details
   # One call serves all later questions. Whatever fails here is asked for again when it is needed.
   running_strangers strangers
   inspect_containers "${id_of[@]}" "${strangers[@]}" 2>/dev/null || true
+}
+
+# Forgets the inspections from before the lock, because the health, the limits and the networks may have changed.
+# They do not matter for the only container of a service, if its definition is outdated.
+forget_unreliable_details() {
+  local id outdated=''
+  if [[ -z $job && ${#id_of[@]} == 1 ]] && exists "$service" && is_managed "${id_of[$service]}"; then
+    id=${id_of[$service]}
+    if [[ ${container[$id.label.org.herdc.digest]-} != "$desired_digest" ]]; then
+      outdated=$id
+    fi
+  fi
+  for id in "${container_ids[@]}"; do
+    if [[ $id != "$outdated" ]]; then
+      forget_details "$id"
+    fi
+  done
 }
 
 # Begins a run that changes a service. After this, its volumes exist and are safe to use.
@@ -582,16 +604,35 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/completion.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Services that run once, such as one that initializes a volume. They declare `completes`.
-import common/project docker/containers host/records
+import common/files common/paths docker/containers docker/restarts
 import service/containers service/phase service/settings service/stop
 
 may_complete() { [[ -n $completes ]]; }
 
 # has_completed ID: tests whether an inspected container of such a service has done its work.
-has_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
+has_completed() {
+  local id=$1
+  seems_completed "$id" || return 1
+  is_completion_recorded "$id" || ! may_have_been_shut_down "$id"
+}
+
+# seems_completed ID: does the same, but trusts an exit from before the last start of dockerd.
+seems_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
+
+# is_completion_recorded ID
+is_completion_recorded() { has_contents "${path_of[completed]/<service>/$service}" "$1 ${container[$1.finished]}"; }
+
+# record_completion ID: keeps a container that has completed from running again after a restart of dockerd. Without the
+# record it merely runs once more, so a failure is ignored.
+record_completion() {
+  local id=$1
+  if [[ -O ${path_of[records]} ]] && ! is_completion_recorded "$id"; then
+    write_durably "${path_of[completed]/<service>/$service}" 0644 "$id ${container[$id.finished]}" || true
+  fi
+}
 
 # Tests for an unfinished adoption of a container that was running, so that its successor must keep running too.
-is_adopting_running_container() { grep -qs ' running$' "$owners/$deployment/adopted/$service"; }
+is_adopting_running_container() { grep -qs ' running$' "${path_of[adopted]}/$service"; }
 
 # Tests whether the container that is being replaced has completed, so that its successor is expected to.
 has_previous_completed() {
@@ -774,8 +815,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/contents.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
-import common/lists common/messages common/outcomes common/project common/report common/this_host
-import docker/containers host/contents host/data host/records
+import common/lists common/messages common/outcomes common/paths common/report common/this_host
+import docker/containers host/contents host/data
 import service/changes service/containers service/options service/settings service/volumes
 
 # is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
@@ -813,7 +854,7 @@ is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volu
 # Reports the check `data` for each volume that the service has written to, and updates its record.
 check_volume_contents() {
   local i message
-  [[ -O $owners/$deployment ]] || return 0 # only root can read the volumes and their records
+  [[ -O ${path_of[records]} ]] || return 0 # only root can read the volumes and their records
   for i in "${!volume_storage[@]}"; do
     { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
     record_volume "$i"
@@ -828,20 +869,24 @@ check_volume_contents() {
 # describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
 describe_loss() {
   local name=$1 storage=$2
-  echo "volume $name has lost nearly all files that it had in $storage; run \`herdc deploy --restore $name\`, or" \
-    "accept that with \`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set" \
-    "\`transient = true\`"
+  echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
+    "\`herdc deploy --restore $name\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set \`transient = true\`"
 }
+
+# has_lost_every_file INDEX
+has_lost_every_file() { is_recorded_volume "$1" && ! has_files "${volume_storage[$1]}" && is_emptied_volume "$1"; }
 
 # Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
 require_filled_volumes() {
   local id=${container_named[$service]-} i storage
-  if [[ -n $job ]] || { [[ -n $id ]] && is_running "$id"; }; then
+  [[ -z $job ]] || return 0
+  if [[ -n $id ]] && is_running "$id"; then
     return 0
   fi
   for i in "${!volume_storage[@]}"; do
     storage=${volume_storage[i]}
-    if is_recorded_volume "$i" && ! is_given_up "$storage" && ! has_files "$storage" && is_emptied_volume "$i"; then
+    if has_lost_every_file "$i" && ! is_given_up "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
         "\`herdc deploy --restore ${volume[$i.name]}\`, or use $(init_option "$storage") to start $service with an" \
         "empty volume"
@@ -920,9 +965,13 @@ remove_copies() {
   local kind
   local -a directories=()
   for kind in "${all_kinds[@]}"; do
-    directories+=("$state_root/$kind/${service:?}$1")
+    if [[ -e ${path_of[$kind]/<service>/$service}$1 ]]; then
+      directories+=("${path_of[$kind]/<service>/${service:?}}$1")
+    fi
   done
-  rm -rf -- "${directories[@]}"
+  if ((${#directories[@]} > 0)); then
+    rm -rf -- "${directories[@]}"
+  fi
 }
 
 # --- Staging ---
@@ -932,9 +981,9 @@ stage_inputs() {
   local kind i uid=''
   has_inputs || return 0
   for kind in $(used_kinds); do
-    rm -rf -- "$state_root/$kind/$service.next"
+    rm -rf -- "${path_of[$kind]/<service>/$service}.next"
     make_state_directory "$kind"
-    install -d -m 0755 -- "$state_root/$kind/$service"{,.next} # any user in the container can list it
+    install -d -m 0755 -- "${path_of[$kind]/<service>/$service}"{,.next} # any user in the container can list it
   done
 
   for i in "${!input_sources[@]}"; do
@@ -955,9 +1004,9 @@ flush_staged_inputs() {
   local kind
   local -a paths=()
   for kind in $(used_kinds); do
-    paths+=("$state_root/$kind/$service.next")
+    paths+=("${path_of[$kind]/<service>/$service}.next")
   done
-  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to $state_root/state"
+  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to ${path_of[state]%/*}"
   staged_digests_file
   flush_trees "${paths[@]}" "$REPLY"
 }
@@ -972,7 +1021,7 @@ is_private_input() {
 # stage_input INDEX UID: UID is that of the container's user.
 stage_input() {
   local index=$1 uid=$2 kind=${input_kinds[$1]} source=${input_sources[$1]} owner mode
-  local copy=$state_root/$kind/$service.next/${input_names[index]}
+  local copy=${path_of[$kind]/<service>/$service}.next/${input_names[index]}
   if [[ $kind == env-secrets ]]; then
     install -m 0400 -- "$source" "$copy"
   elif is_template "$index"; then
@@ -1010,7 +1059,7 @@ stage_mount_points() {
 # stage_mount_point TARGET SOURCE
 stage_mount_point() {
   local target=$1 source=$2 mount
-  local point=$state_root/config/$service.next${target#"$config_directory"}
+  local point=${path_of[config]/<service>/$service}.next${target#"$config_directory"}
   for mount in "${config_mounts[@]}"; do
     [[ $target == "$config_directory$mount"/* && ! -e $point ]] || continue
     if [[ -f $source ]]; then
@@ -1024,7 +1073,7 @@ stage_mount_point() {
 # Creates empty sources for new mounts. Docker requires them when it creates a container, which happens before the
 # files are installed.
 reserve_mounts() {
-  local mount copies=$state_root/config/$service
+  local mount copies=${path_of[config]/<service>/$service}
   ((${#config_files[@]} > 0)) || return 0
   for mount in "${config_mounts[@]}"; do
     if [[ -e $copies$mount ]]; then
@@ -1039,7 +1088,7 @@ reserve_mounts() {
 
 # Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
-  local output mount staged=$state_root/config/$service.next
+  local output mount staged=${path_of[config]/<service>/$service}.next
   local -a words=(--rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]/#/--add-host=}") # programs such as nginx resolve names while validating
@@ -1048,7 +1097,7 @@ validate_inputs() {
   for mount in "${config_mounts[@]}"; do
     words+=("--mount=type=bind,source=$staged$mount,target=$config_directory$mount,readonly")
   done
-  words+=("--mount=type=bind,source=$state_root/secrets/$service.next,target=/run/secrets,readonly")
+  words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$service}.next,target=/run/secrets,readonly")
   words+=("--entrypoint=${config_validate[0]}" "$image_to_run" "${config_validate[@]:1}")
 
   if ! output=$(container_message "$command_seconds" run "${words[@]}"); then
@@ -1059,6 +1108,27 @@ validate_inputs() {
   fi
 }
 
+# keeps_mounted_files: tests whether the staged files that containers mount equal the installed ones, in their contents,
+# types, owners and modes.
+keeps_mounted_files() {
+  local kind copies listing unpaired
+  has_inputs || return 0
+  for kind in config secrets; do
+    copies=${path_of[$kind]/<service>/$service}
+    [[ -d $copies.next ]] || continue
+    listing=$(find "$copies" "$copies.next" -printf '%y %U %G %m %P\n') || return 1
+    unpaired=$(sort <<<"$listing" | uniq --unique) || return 1
+    [[ -z $unpaired ]] && diff --recursive --brief -- "$copies" "$copies.next" &>/dev/null || return 1
+  done
+}
+
+# Makes install_inputs leave those files alone, which a running container may have open.
+unstage_mounted_files() {
+  if has_inputs; then
+    rm -rf -- "${path_of[config]/<service>/$service}.next" "${path_of[secrets]/<service>/$service}.next"
+  fi
+}
+
 # --- Installing, committing and restoring ---
 
 # Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
@@ -1066,7 +1136,8 @@ install_inputs() {
   local kind copies
   has_inputs || return 0
   for kind in $(used_kinds); do
-    copies=$state_root/$kind/$service
+    copies=${path_of[$kind]/<service>/$service}
+    [[ -d $copies.next ]] || continue # see unstage_mounted_files
     if [[ ! -d $copies.prev ]]; then
       rm -rf -- "$copies.aside"
       cp -a -- "$copies" "$copies.aside"
@@ -1081,19 +1152,19 @@ install_inputs() {
 # Keeps the installed files for good. Deletes the backup, and the copies that the service no longer uses.
 commit_inputs() {
   local kind used
-  has_inputs || [[ -e $state_root/state/$service ]] || return 0
+  has_inputs || [[ -e ${path_of[state]/<service>/$service} ]] || return 0
   { record_inputs && staged_digests_file && rm -f -- "$REPLY"; } ||
-    log_error "cannot write to $state_root/state: the next run will treat these files as changed"
+    log_error "cannot write to ${path_of[state]%/*}: the next run will treat these files as changed"
   remove_copies .prev
 
   used=$(used_kinds)
   for kind in "${all_kinds[@]}"; do
     if [[ $'\n'$used$'\n' != *$'\n'$kind$'\n'* ]]; then
-      rm -rf -- "$state_root/$kind/${service:?}"
+      rm -rf -- "${path_of[$kind]/<service>/${service:?}}"
     fi
   done
   if ! has_inputs; then
-    rm -f -- "$state_root/state/$service"
+    rm -f -- "${path_of[state]/<service>/$service}"
   fi
 }
 
@@ -1105,7 +1176,7 @@ restore_inputs() {
   log_error "restoring the previous files"
   remove_copies .next || log_error "cannot remove the staged files of $service"
   for kind in "${all_kinds[@]}"; do
-    copies=$state_root/$kind/$service
+    copies=${path_of[$kind]/<service>/$service}
     [[ -d $copies.prev ]] || continue
     if sync_files "$copies.prev" "$copies"; then
       remove_backup "$copies" || log_error "cannot remove the backup of $copies"
@@ -1152,7 +1223,7 @@ sync_files() (
 is_unit() {
   local entry
   for entry in "${config_files[@]}"; do
-    if [[ $entry == */ && $1/ == "$state_root/config/$service/${entry#*/}" ]]; then
+    if [[ $entry == */ && $1/ == "${path_of[config]/<service>/$service}/${entry#*/}" ]]; then
       return 0
     fi
   done
@@ -1177,7 +1248,7 @@ sync_file() {
     rm -rf -- "$to" || return 1
   fi
   for mount in "${config_mounts[@]}"; do
-    [[ -n $mount && $to == "$state_root/config/$service$mount" && -f $to ]] || continue
+    [[ -n $mount && $to == "${path_of[config]/<service>/$service}$mount" && -f $to ]] || continue
     cmp --silent -- "$from" "$to" || cp -- "$from" "$to" || return 1
     chown --reference="$from" -- "$to" && chmod --reference="$from" -- "$to" || return 1
     return 0
@@ -1192,7 +1263,7 @@ add_runtime_file service/create.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import service/containers service/description service/image service/isolation service/names service/network
+import common/paths service/containers service/description service/image service/isolation service/names service/network
 import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
@@ -1203,7 +1274,8 @@ create_container() {
   bookkeeping_labels added
   guard_flags added
   if [[ $name == "$service.surge" ]]; then
-    identity_flags added surge
+    next_surge_number
+    identity_flags added surge "$REPLY"
   else
     identity_flags added own
   fi
@@ -1221,6 +1293,16 @@ create_container() {
   record_containers "$id"
   assign_owners
   connect_further_networks "$name" "$@"
+}
+
+# Returns 1 or 2 in REPLY. If the service's inspected container has been a surge container, it still has the other
+# number in its MAC address and in its label org.herdc.surge.
+next_surge_number() {
+  local id=${id_of[$service]-}
+  REPLY=1
+  if [[ ${container[$id.label.org.herdc.surge]-} == 1 ]]; then
+    REPLY=2
+  fi
 }
 
 # bookkeeping_labels ARRAY_NAME: fills an array with the flags by which later runs recognize a container.
@@ -1255,7 +1337,7 @@ record_containers() {
       entries+=("$id")
     fi
   done
-  write_record "$deployment/services/$service" "${entries[@]}"
+  write_record "${path_of[claim]/<service>/$service}" "${entries[@]}"
 }
 
 # create_with_exec_check NAME ARG...: like `docker create`, with `health_command` as the health check.
@@ -1282,7 +1364,7 @@ start_container() {
   if [[ $name == "$service" ]]; then # a surge container shares the file with a running one
     reset_names_copy
   fi
-  if output=$(docker start "$name" 2>&1 >/dev/null); then
+  if output=$(exec docker start "$name" 2>&1 >/dev/null); then
     announce_container "${container_named[$name]:-$name}"
     return 0
   fi
@@ -1329,11 +1411,11 @@ add_runtime_file service/damage.sh <<'END_OF_RUNTIME_FILE'
 import common/messages common/paths service/settings
 
 # staged_digests_file: returns its path in REPLY.
-staged_digests_file() { REPLY=$state_root/state/$service.staged; }
+staged_digests_file() { REPLY=${path_of[state]/<service>/$service}.staged; }
 
 # record_staged_digests LINES: adds these lines and the recorded ones to state/SERVICE.staged, without flushing it.
 record_staged_digests() {
-  local lines=$1 recorded=$state_root/state/$service
+  local lines=$1 recorded=${path_of[state]/<service>/$service}
   if [[ -r $recorded ]]; then
     lines+=$'\n'$(<"$recorded")
   fi
@@ -1345,11 +1427,12 @@ record_staged_digests() {
 # that salted digest. A copy without any recorded digest passes.
 is_damaged_copy() {
   local source=$1 present=${2%%,*} file kind name digest has_digest=''
-  [[ $source == "$state_root"/@(secrets|env-secrets)/"$service"/* && -f $source ]] || return 1
-  for file in "$state_root/state/$service"{,.staged}; do
+  local mounted=${path_of[secrets]/<service>/$service} variables=${path_of['env-secrets']/<service>/$service}
+  [[ $source == @("$mounted"|"$variables")/* && -f $source ]] || return 1
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     [[ -r $file ]] || continue
     while read -r kind name digest _; do
-      [[ $source == "$state_root/$kind/$service/$name" ]] || continue
+      [[ $kind == *secrets && $source == "${path_of[$kind]/<service>/$service}/$name" ]] || continue
       [[ ${digest%%,*} != "$present" ]] || return 1
       has_digest=yes
     done <"$file"
@@ -1674,14 +1757,15 @@ has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_s
 
 # is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
 is_installed_secret() {
-  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f $state_root/$1/$service/$2 ]]
+  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f ${path_of[$1]/<service>/$service}/$2 ]]
 }
 
 # is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
 # host has a copy of it.
 is_installed_config() {
   local name=${input_names[$2]}
-  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" && -f $state_root/config/$service/$name ]]
+  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" ]] &&
+    [[ -f ${path_of[config]/<service>/$service}/$name ]]
 }
 
 # die_of_init_change SUBJECT
@@ -1736,8 +1820,8 @@ add_runtime_file service/decision.sh <<'END_OF_RUNTIME_FILE'
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory service/contents
 import service/adoptable service/changes service/completion service/containers service/data_guards service/description
-import service/gate service/inputs service/isolation service/limits service/names service/network service/options
-import service/outcomes service/phase service/secrets service/settings service/volumes
+import service/gate service/health service/inputs service/isolation service/limits service/names service/network
+import service/options service/outcomes service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -1802,8 +1886,9 @@ is_restart_pending() {
 # has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
 # container, and neither is the answer of a program that is still starting.
 has_drifted() {
-  local status=0
-  is_running "$1" && [[ ${container[$1.health]} =~ ^(healthy|none)$ ]] && ! has_two_containers || return 1
+  local id=$1 status=0
+  ((${#drift_check[@]} > 0)) && is_running "$id" && ! has_two_containers || return 1
+  [[ ${container[$id.health]} =~ ^(healthy|none)$ ]] || passes_check "$id" || return 1
   run_drift_check || status=$?
   ((status == 1))
 }
@@ -1820,7 +1905,7 @@ find_definition_changes() {
   fi
   has_identity "$id" || find_network_drift "$id"
   find_limit_changes "$id"
-  find_client_change "$(restrictions)" || true
+  find_client_change "$(print_service_rules)" || true
   find_input_changes || true
 }
 
@@ -1932,7 +2017,7 @@ add_flag() {
       flag=--network=$value
       ;;
     --add-host=*) host_entries+=("$value") ;;
-    "--mount=type=bind,source=$mounted_names_root/$service,target=/etc/hosts"*) has_names_file=yes ;;
+    "--mount=type=bind,source=${path_of[mounted_names]/<service>/$service},target=/etc/hosts"*) has_names_file=yes ;;
   esac
 
   flags+=("$flag")
@@ -2019,7 +2104,7 @@ describe_definition() {
 
   # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
   without_updatable_flags "$desired_description"
-  digest=$(sha256sum <<<"herd-create-2"$'\n'"$REPLY")
+  digest=$(exec sha256sum <<<"herd-create-2"$'\n'"$REPLY")
   desired_digest=sha256:${digest%% *}
   printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
 }
@@ -2048,10 +2133,10 @@ add_runtime_file service/disk_guards.sh <<'END_OF_RUNTIME_FILE'
 # the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
-import common/files common/messages common/paths docker/containers host/markers host/ownership host/volume_files
+import common/files common/messages common/paths docker/containers host/ownership host/volume_files
 import service/options service/settings
 
-readonly guard_index=$volume_index/.guards # has a file KEY for each directory that has ever had a guard
+readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
 
 # The results of locate_guard.
 declare -gA guard=([key]='' [directory]='' [file]='' [is_inside]='')
@@ -2192,18 +2277,16 @@ import service/containers service/definition service/isolation service/options s
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
 # without the file has never run the service.
-readonly roll_state_directory=$state_root/roll
-
 roll_digest='' # identifies the desired definition; the same on all hosts
 
 # write_roll_state STATE
-write_roll_state() { write_durably "$roll_state_directory/$service" 0644 "$1"; }
+write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
 
 # Returns the state in REPLY, which is empty if there is none.
 read_roll_state() {
   REPLY=''
-  if [[ -r $roll_state_directory/$service ]]; then
-    REPLY=$(<"$roll_state_directory/$service")
+  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
+    REPLY=$(<"${path_of[roll]/<service>/$service}")
   fi
 }
 
@@ -2260,8 +2343,8 @@ run_gate() {
   local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
   local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
   words+=("${@:5}")
-  if [[ -d $state_root/secrets/$name ]]; then
-    words+=("--mount=type=bind,source=$state_root/secrets/$name,target=/run/secrets,readonly")
+  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
+    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
   fi
   # The image may belong to a service that does not run on this host.
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
@@ -2290,9 +2373,13 @@ gate_network_flags() {
 
 # ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
 ask_gate() {
+  local status=0
   local -a network
   gate_network_flags network
-  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}"
+  show_activity "waiting for the rolling-update gate of $service"
+  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
+  end_activity
+  return "$status"
 }
 
 # --- Operations ---
@@ -2344,7 +2431,7 @@ take_rolling_lock() {
   local reason status=0
   local -a leader_flags=()
   if ! write_roll_state waits; then
-    postpone_update "cannot write to $roll_state_directory"
+    postpone_update "cannot write to ${path_of[roll]%/*}"
     return "$waiting"
   fi
   if is_leader; then
@@ -2395,7 +2482,7 @@ leave_gate() {
     return 0 # the first start has failed, so the next one must pass may_join again
   fi
   write_roll_state "$state" ||
-    log_error "cannot write to $roll_state_directory: the next run will report this outcome again"
+    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
 }
 
 # may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
@@ -2434,19 +2521,27 @@ add_runtime_file service/health.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Whether a container is healthy.
 #
-# There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
-# HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
-# container only has to keep running, or to complete; see completion.sh.
-import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
+# There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
+# which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
+# has to keep running, or to complete; see completion.sh.
+#
+# This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
+import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
 import service/completion service/containers service/create service/definition service/image service/options
 import service/peers service/secrets service/settings
 
-readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
+# These are in seconds. An image must not be able to delay a deployment for good.
+readonly max_image_start_period=1800
+readonly max_image_check_timeout=60
+readonly max_retry_seconds=10 # after this time, a `command` that has failed is not tried again
+
+readonly default_check_timeout=30 default_check_retries=3 # those of Docker
+readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
-check_output='' # why the last request has failed
+check_output='' # why the last check has failed
 
 # The next two functions tell the kind of the check from the definition and the image.
 has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
@@ -2465,51 +2560,113 @@ request_check_of() {
   [[ -n $REPLY && ${container[$1.health]} == none ]]
 }
 
-# check_health ID [ATTEMPTS]: sets the variables above for an inspected container. By default, a request is sent as
-# often as its check allows.
+# check_health ID [ATTEMPTS]: runs the check of an inspected container, and sets the variables above. By default, a
+# check that fails is repeated as often as its `retries` allow.
 check_health() {
-  local id=$1 protocol port timeout start_period retries name path attempt
-  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
+  local id=$1 attempts=${2-} has_failed=''
   health=${container[$id.health]} check_output=''
-  is_running "$id" && request_check_of "$id" || return 0
+  is_running "$id" || return 0
+  if request_check_of "$id"; then
+    send_requests "$id" "$REPLY" "$attempts" || has_failed=yes
+  elif [[ $health != none ]]; then
+    run_health_command "$id" "$attempts" || has_failed=yes
+  else
+    return 0
+  fi
 
-  health=unhealthy
-  [[ $REPLY =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 0
-  read -r protocol port timeout start_period retries name path <<<"$REPLY"
-  for ((attempt = 1; attempt <= ${2:-10#$retries}; ++attempt)); do
+  if [[ -z $has_failed ]]; then
+    health=healthy
+  elif is_starting "$id"; then
+    health=starting
+  else
+    health=unhealthy
+  fi
+}
+
+# send_requests ID DESCRIPTION ATTEMPTS: tests whether a request succeeds, and otherwise sets `check_output`.
+# DESCRIPTION is the result of request_check_of. ATTEMPTS may be empty.
+send_requests() {
+  local id=$1 description=$2 attempts=$3 protocol port timeout retries name path attempt
+  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
+  [[ $description =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 1
+  read -r protocol port timeout _ retries name path <<<"$description"
+  for ((attempt = 1; attempt <= ${attempts:-10#$retries}; ++attempt)); do
     if ((attempt > 1)); then
       sleep 1
     fi
-    if check_output=$(timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
+    if check_output=$(exec timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
       service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
-      health=healthy
       return 0
     fi
   done
-
   check_output="$protocol check of $ip:$port: ${check_output:-no response within $timeout ms}"
-  seconds_since "${container[$id.started]}"
-  if ((REPLY < 10#$start_period)); then
-    health=starting
+  return 1
+}
+
+# run_health_command ID ATTEMPTS: works like send_requests for a `command`.
+run_health_command() {
+  local id=$1 attempts=$2 deadline=$((SECONDS + max_retry_seconds)) retries seconds attempt status
+  local -a command
+  health_command_of "$id" command
+  read -r _ _ retries <<<"${container[$id.check_timing]}"
+  attempts=${attempts:-$((retries > 0 ? retries : default_check_retries))}
+  command_timeout_of "$id"
+  seconds=$REPLY
+
+  for ((attempt = 1; attempt <= attempts && SECONDS <= deadline; ++attempt)); do
+    if ((attempt > 1)); then
+      sleep 1
+    fi
+    status=0
+    run_in_container container_message "$id" "$seconds" "${command[@]}" || status=$?
+    if ((status == 0)); then
+      check_output=''
+      return 0
+    fi
+    check_output=${REPLY:-the command exited with status $status, and printed nothing}
+  done
+  return 1
+}
+
+# command_timeout_of ID: returns in REPLY the time limit of a `command`, in whole seconds. It includes one second for
+# the start of the Docker client.
+command_timeout_of() {
+  local nanoseconds
+  read -r _ nanoseconds _ <<<"${container[$1.check_timing]}"
+  REPLY=$((nanoseconds > 0 ? (nanoseconds - 1) / 1000000000 + 1 : default_check_timeout))
+  if [[ -z ${flag_value['health-timeout']-} ]] && ((REPLY > max_image_check_timeout)); then
+    REPLY=$max_image_check_timeout
   fi
+  REPLY=$((REPLY + 1))
 }
 
 # passes_check ID
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
+# is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
+is_starting() {
+  local id=$1 start_period
+  [[ ${container[$id.health]} == none || ${container[$id.health]} == starting ]] || return 1
+  start_period_of "$id"
+  start_period=$REPLY
+  seconds_since "${container[$id.started]}"
+  ((REPLY < start_period))
+}
+
 # start_period_of ID: returns in REPLY for how many seconds a container counts as `starting` while its check fails.
 start_period_of() {
-  local id=$1 period=0 interval=0
+  local id=$1 nanoseconds
   if request_check_of "$id" && [[ $REPLY =~ ^[A-Z]+\ [0-9]+\ [0-9]+\ ([0-9]+)\  ]]; then
     REPLY=$((10#${BASH_REMATCH[1]}))
     return 0
   fi
-  read -r period interval <<<"${container[$id.check_timing]:-0 0}" # in nanoseconds
-  if ((interval <= 0)); then
-    interval=30000000000 # Docker's default
-  fi
-  REPLY=$(((period + interval) / 1000000000))
-  if [[ -z ${flag_value['health-start-period']-} ]] && ((REPLY > max_image_start_period)); then
+  read -r nanoseconds _ <<<"${container[$id.check_timing]}"
+  REPLY=$((nanoseconds / 1000000000))
+  if [[ -n ${flag_value['health-start-period']-} ]]; then
+    return 0
+  elif ((REPLY == 0)); then
+    REPLY=$default_image_start_period
+  elif ((REPLY > max_image_start_period)); then
     REPLY=$max_image_start_period
   fi
 }
@@ -2528,6 +2685,15 @@ time_limit() {
 # just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy or has
 # completed, 1 if it is unhealthy, and 3 if it is waiting for other hosts or stays on trial.
 await_health() {
+  local status=0
+  show_activity "waiting until $service is healthy"
+  poll_health "$@" || status=$?
+  end_activity
+  return "$status"
+}
+
+# poll_health ROLE TREATMENT: implements await_health.
+poll_health() {
   local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 crashed_at=0 restarts=0
   read_uptime
   began=$REPLY
@@ -2544,6 +2710,7 @@ await_health() {
     inspect_role "$role"
     check_health "$id" 1
     if has_completed "$id"; then
+      record_completion "$id"
       return "$converged"
     elif ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
       may_crash "$id" || return "$failed"
@@ -2587,8 +2754,24 @@ has_become_healthy() {
   elif [[ $health == none ]]; then
     [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
   else
-    [[ $health == healthy ]]
+    [[ $health == healthy ]] && has_settled "$id" "$steady"
   fi
+}
+
+# has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
+# it counts only after `ready`, or once Docker has a result too.
+has_settled() {
+  local id=$1 steady=$2
+  settle_time
+  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
+  seconds_since "${container[$id.started]}"
+  ((REPLY > settle_seconds)) # both times are rounded down
+}
+
+# Returns in REPLY the seconds of `ready`, unless this run waits for less.
+settle_time() {
+  time_limit
+  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
 }
 
 # is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
@@ -2606,12 +2789,13 @@ is_out_of_time() {
 
 # pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
 pause_after_start() {
-  local id=$1 seconds=$((settle_seconds < options[wait] ? settle_seconds : options[wait]))
+  local id=$1
+  settle_time
+  local seconds=$REPLY
   if has_request_check; then
     return 0 # a request needs the container's address
   elif has_command_check; then
-    time_limit
-    await_container_event "$id" "$REPLY"
+    await_container_event "$id" "$seconds"
   else
     sleep "$((seconds < 5 ? seconds : 5))"
   fi
@@ -2623,6 +2807,8 @@ pause_between_checks() {
   local id=$1 seconds_left=$((REPLY - $2))
   if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
     wait_until 5 passes_check "$id" || true
+  elif [[ $health != none ]] && (($2 >= 10 && seconds_left > 5)); then
+    sleep 2 # a command takes CPU time from a program that starts slowly
   else
     sleep 1
   fi
@@ -2632,15 +2818,17 @@ pause_between_checks() {
 
 # show_log NAME: prints the last output of a container and of its health check, without the secrets.
 show_log() {
-  local name=$1 output=$check_output
+  local name=$1
   log_error "last log lines of container $name:"
   container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
-  if [[ -z $output ]]; then
-    output=$(print_health_log "$name")
-  fi
-  if [[ -n $output ]]; then
+  show_check_output
+}
+
+# Prints why the last check has failed, if it has.
+show_check_output() {
+  if [[ -n $check_output ]]; then
     log_error "last health check output:"
-    hide_secrets <<<"$output" | grep . | tail -n 5 | log_quoted
+    hide_secrets <<<"$check_output" | { grep . || true; } | tail -n 5 | log_quoted
   fi
 }
 END_OF_RUNTIME_FILE
@@ -2710,7 +2898,7 @@ fetch_or_report() {
 
 # Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
 record_image() {
-  local file=$state_root/state/$service.images id
+  local file=${path_of[images]/<service>/$service} id
   local -a earlier=() ids=("$image_id")
   if [[ -r $file ]]; then
     mapfile -t earlier <"$file"
@@ -3042,7 +3230,7 @@ die_without_input() {
 # Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
 describe_inputs() {
   local word='' salt='' i digest file
-  for file in "$state_root/state/$service"{,.staged}; do
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
     if [[ -r $file && -z $salt ]]; then
       read -r word salt <"$file" || true
     fi
@@ -3109,7 +3297,7 @@ find_damaged_copy() {
 # Records that the service has loaded the desired inputs.
 record_inputs() {
   has_inputs || return 0
-  make_state_directory state && write_durably "$state_root/state/$service" 0600 "$desired_inputs"
+  make_state_directory state && write_durably "${path_of[state]/<service>/$service}" 0600 "$desired_inputs"
 }
 
 # --- Comparing ---
@@ -3125,13 +3313,13 @@ find_input_changes() {
     add_change "$REPLY is damaged"
     return 0
   fi
-  if [[ -r $state_root/state/$service ]]; then
+  if [[ -r ${path_of[state]/<service>/$service} ]]; then
     while read -r kind name digest mark; do
       [[ $kind != salt ]] || continue
       key="${kind%s} $name"
       loaded[$key]=$digest
       startup_mark[$key]=$mark
-    done <"$state_root/state/$service"
+    done <"${path_of[state]/<service>/$service}"
   fi
 
   while read -r kind name digest mark; do
@@ -3174,7 +3362,7 @@ any_copy_differs() {
   for i in "${!input_sources[@]}"; do
     "$@" "$i" || continue
     source=${input_sources[i]}
-    copy=$state_root/${input_kinds[i]}/$service/${input_names[i]}
+    copy=${path_of[${input_kinds[i]}]/<service>/$service}/${input_names[i]}
     if [[ $source == */ ]]; then
       diff --recursive --brief -- "$source" "$copy" &>/dev/null || return 0
     elif is_template "$i"; then
@@ -3192,7 +3380,7 @@ copies_are_unverified() { ! exists "$service.prev" && ! has_disturbed_service &&
 has_previous_copies() {
   local kind
   for kind in "${all_kinds[@]}"; do
-    [[ ! -d $state_root/$kind/$service.prev ]] || return 0
+    [[ ! -d ${path_of[$kind]/<service>/$service}.prev ]] || return 0
   done
   return 1
 }
@@ -3208,16 +3396,17 @@ import host/ownership service/changes service/definition service/settings
 
 # --- Containers ---
 
-# identity_flags ARRAY_NAME own|surge|temporary: appends the flags that give a container a MAC address of the service on
-# each of its networks. Containers that can run at the same time need different ones.
+# identity_flags ARRAY_NAME own|surge|temporary [NUMBER]: appends the flags that give a container a MAC address of the
+# service on each of its networks. Containers that can run at the same time need different ones. NUMBER is the result of
+# next_surge_number.
 identity_flags() {
   local -n identified=$1
   local number mac i flag option aliases=''
   [[ -n $is_isolated ]] || return 0
   case $2 in
     own) number=0 ;;
-    surge) number=1 ;;
-    temporary) number=$((RANDOM + 2)) ;;
+    surge) number=$3 ;;
+    temporary) number=$((RANDOM + 3)) ;;
   esac
   mac_prefix_of "$service"
   printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
@@ -3281,10 +3470,11 @@ announce_container() {
 
 # --- Rules ---
 
-print_service_access() {
+# Returns in REPLY the rules for the connections that the service may open.
+find_service_access() {
+  REPLY=''
   [[ -n $is_isolated ]] || return 0
-  load_isolation
-  print_access_rules "$service"
+  REPLY=$(load_isolation && print_access_rules "$service")
 }
 
 # Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
@@ -3294,7 +3484,8 @@ prepare_access() {
   if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
     exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
   fi
-  rules=$(print_service_access) || return
+  find_service_access || return
+  rules=$REPLY
   if [[ -n $rules || -e $firewall_directory/$name.rules ]]; then
     with_network_lock set_rules "$name" "$rules"
   fi
@@ -3329,7 +3520,7 @@ has_current_access() {
   local -a files
   stale_access_files files
   ((${#files[@]} == 0)) || return 1
-  has_contents "$firewall_directory/$first_name.$service.access.rules" "$(print_service_access)"
+  find_service_access && has_contents "$firewall_directory/$first_name.$service.access.rules" "$REPLY"
 }
 
 # Adds to `changes` whether they differ.
@@ -3352,7 +3543,7 @@ undo_flags=() # the earlier values that restore_settings applies
 # applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
 # container's present value may differ, after a manual change or during a replacement.
 applied_setting() {
-  local id=$1 name=$2 file=$state_root/state/$service.updated value=$'([^\n]*)'
+  local id=$1 name=$2 file=${path_of[updated_limits]/<service>/$service} value=$'([^\n]*)'
   REPLY=''
   if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
     REPLY=${BASH_REMATCH[1]}
@@ -3425,7 +3616,7 @@ update_in_place() {
     fi
   done
   # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
-  record_applied_settings "$1" || die "$failed" "cannot write to $state_root/state; the container was not changed"
+  record_applied_settings "$1" || die "$failed" "cannot write to ${path_of[state]%/*}; the container was not changed"
   change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
 }
 
@@ -3438,7 +3629,7 @@ restore_settings() {
 
 # record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
 record_applied_settings() {
-  local id=$1 file=$state_root/state/$service.updated name value other flag differs=''
+  local id=$1 file=${path_of[updated_limits]/<service>/$service} name value other flag differs=''
   local -a lines=()
   local -A given=()
   for flag in "${@:2}"; do
@@ -3476,11 +3667,13 @@ service_lock='' # its file descriptor
 lock_service() {
   lock_file_of "$service"
   local file=$REPLY
-  mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
+  make_directory "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
   exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
+  show_activity "waiting for another run of the script of $service"
   flock --wait "${options[wait]}" "$service_lock" ||
     die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
       "nothing was changed"
+  end_activity
 }
 END_OF_RUNTIME_FILE
 
@@ -3510,8 +3703,7 @@ Options:
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
   --checks        With --status --json, run the checks too
-  --images        List the images that the service needs
-  --pull          Only fetch those images
+  --pull          Only fetch the images that the service needs
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
   --stop          Stop the container, and keep it stopped, also after a reboot
   --start         Start it again after --stop
@@ -3566,14 +3758,14 @@ service_main() {
 
 run_service_command() {
   local mode=${options[mode]}
-  if [[ $mode =~ ^(up|plan|images|pull|receive|test)$ ]]; then
+  if [[ $mode =~ ^(up|plan|pull|receive|test)$ ]]; then
     require_pins "$service" || exit "$failed"
   fi
   identify_service
   find_roll_digest
 
   case $mode in
-    images | pull | break_lock) load_definition ;;
+    pull | break_lock) load_definition ;;
     up | plan | status | describe | surge | receive | test) load_desired_state ;;
   esac
   case $mode in
@@ -3581,7 +3773,6 @@ run_service_command() {
     plan) plan_service ;;
     status) show_status ;;
     describe) describe_service ;;
-    images) for_each_image echo ;;
     pull) pull_images ;;
     surge) start_surge ;;
     end_surge) end_surge ;;
@@ -3593,7 +3784,7 @@ run_service_command() {
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
   esac
   case $mode in
-    end_surge | receive | stop | break_lock) flush_host ;;
+    receive | stop | break_lock) flush_host ;;
   esac
 }
 END_OF_RUNTIME_FILE
@@ -3603,21 +3794,21 @@ add_runtime_file service/markers.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Checking and writing the markers of the service's directories, which host/markers.sh describes.
 import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
-import service/options service/settings
+import common/paths service/options service/settings
 
 # is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
 is_known_volume() {
   local -a known
-  [[ -r $volume_index/$service ]] || return 1
-  mapfile -t known <"$volume_index/$service"
+  [[ -r ${path_of[known_volumes]/<service>/$service} ]] || return 1
+  mapfile -t known <"${path_of[known_volumes]/<service>/$service}"
   is_listed "$1" "${known[@]}"
 }
 
 # remember_volume STORAGE
 remember_volume() {
   if ! is_known_volume "$1"; then
-    mkdir -p -- "$volume_index"
-    printf '%s\n' "$1" >>"$volume_index/$service"
+    mkdir -p -- "${path_of[known_volumes]%/*}"
+    printf '%s\n' "$1" >>"${path_of[known_volumes]/<service>/$service}"
   fi
 }
 
@@ -3676,7 +3867,7 @@ write_markers() {
     read -r _ writer _ <<<"$REPLY"
   fi
 
-  mkdir -p -- "$volume_index/.disks"
+  mkdir -p -- "${path_of[disk_markers]}"
   markers_of "$path" markers
   for file in "${markers[@]}"; do
     if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then
@@ -3692,7 +3883,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/members.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/project common/report common/this_host docker/answers host/names
+import common/messages common/paths common/project common/report common/this_host docker/answers
 import service/begin service/containers service/definition service/names service/settings
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
@@ -3773,7 +3964,7 @@ add_member_names() {
   local member
   local -a entries=()
   name_networks
-  [[ ${#joined_networks[@]} != 0 && -f $names_root/$service ]] || return 0
+  [[ ${#joined_networks[@]} != 0 && -f ${path_of[names]/<service>/$service} ]] || return 0
   for member in "${hosts[@]}"; do
     entries+=("$member:$(address_of "$member")")
   done
@@ -3952,7 +4143,7 @@ write_names() {
 
 # write_names_file keep|replace NAME:[ADDRESS]...
 write_names_file() {
-  local others=$1 file=$names_root/$service text line
+  local others=$1 file=${path_of[names]/<service>/$service} text line
   shift
   names_text "$@"
   text=$REPLY
@@ -3973,11 +4164,17 @@ write_names_file() {
   fi
 }
 
+# Tests whether a container has changed its /etc/hosts.
+has_added_names() {
+  local file=${path_of[names]/<service>/$service} copy=${path_of[mounted_names]/<service>/$service}
+  [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$copy"
+}
+
 # Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
 reset_names_copy() {
-  local file=$names_root/$service
-  if [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$mounted_names_root/$service"; then
-    write_names_copy "$service" "$(<"$file")" || log_error "cannot write to $mounted_names_root"
+  if has_added_names; then
+    write_names_copy "$service" "$(<"${path_of[names]/<service>/$service}")" ||
+      log_error "cannot write to ${path_of[mounted_names]%/*}"
   fi
 }
 
@@ -3985,10 +4182,11 @@ reset_names_copy() {
 find_names_drift() {
   local present='' desired
   [[ -n $has_names_file ]] || return 0
-  if [[ -f $names_root/$service ]]; then
-    own_names "$names_root/$service"
+  if [[ -f ${path_of[names]/<service>/$service} ]]; then
+    own_names "${path_of[names]/<service>/$service}"
     present=$REPLY
-    if [[ -x $mounted_names_root || ! -e $mounted_names_root ]] && ! is_names_copy_intact "$service"; then
+    if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
+      ! is_names_copy_intact "$service"; then
       add_change "/etc/hosts: missing, or the container has added more than $max_added_names_bytes bytes -> reset"
     fi
   fi
@@ -4002,8 +4200,8 @@ find_names_drift() {
 
 # print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
 print_name_flags() {
-  [[ -f $names_root/$1 ]] || return 0
-  own_names "$names_root/$1"
+  [[ -f ${path_of[names]/<service>/$1} ]] || return 0
+  own_names "${path_of[names]/<service>/$1}"
   awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
 }
 END_OF_RUNTIME_FILE
@@ -4176,6 +4374,9 @@ find_network_drift() {
 find_client_change() {
   local present desired
   rules_file_of "$service"
+  if [[ ! -e $REPLY.old ]] && has_contents "$REPLY" "$1"; then
+    return 1
+  fi
   present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
   desired=$(describe_rules "$1")
   [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"
@@ -4212,7 +4413,7 @@ add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 # These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
 #
 #   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
-#   --keep-surge         Do not remove that container after the update.
+#   --keep-surge         Promote that container if possible, and otherwise do not remove it after the update.
 #   --end-surge          Only remove that container; with --kill, without an orderly stop.
 #   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
 #   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
@@ -4230,7 +4431,7 @@ add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 import common/lists common/messages common/report common/this_host
 
 declare -gA options=(
-  # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave,
+  # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
   # break_lock, receive and test.
   [mode]=up
   [wait]=60 # in seconds
@@ -4303,7 +4504,7 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --status | --print | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
     --end-surge) select_mode end_surge "$1" ;;
     --exec) select_mode execute "$1" ;;
     --break-lock) select_mode break_lock "$1" ;;
@@ -4399,9 +4600,9 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
+import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
 import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
-import service/volumes
+import service/completion service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -4413,6 +4614,9 @@ check_service_outcomes() {
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
+  if [[ -n $id ]] && has_completed "$id"; then # it may have outlasted its deployment
+    record_completion "$id"
+  fi
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"
   declared_checks
@@ -4450,29 +4654,17 @@ run_drift_check() {
 
 # execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
 execute_check() {
-  local seconds=$1 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line status=0
+  local seconds=$1 line status=0
   check_message=''
-  line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:2}") || status=$?
+  run_in_container container_first_line "${id_of[$service]}" "$seconds" "${@:2}" || status=$?
+  line=$REPLY
   if ((status == over_limit)); then
-    kill_marked_processes "$id" "$marker"
     check_message="it was killed, or has not finished within $seconds s"
   elif ((status != 0)); then
     line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
     check_message=${line::max_check_message_bytes}
   fi
   return "$status"
-}
-
-# kill_marked_processes ID VARIABLE=VALUE: kills the processes of a container that have this in their environment.
-# Docker leaves a command running when its client ends, so a check that hangs would pile up.
-kill_marked_processes() {
-  local namespace=$system_root/proc/${container[$1.pid]}/ns/pid marker=$2 file process
-  while read -r file; do
-    process=${file%/environ}
-    if [[ $process/ns/pid -ef $namespace ]]; then
-      kill -s KILL "${process##*/}" 2>/dev/null || true
-    fi
-  done < <(timeout --kill-after=1 5 grep -lzxF -- "$marker" "$system_root"/proc/[0-9]*/environ 2>/dev/null)
 }
 END_OF_RUNTIME_FILE
 
@@ -4547,24 +4739,24 @@ has_disturbed_service() { has_two_containers || [[ $phase == restarting || $phas
 #
 # It exists during an adoption, and holds the restart policy of the unmanaged container.
 
-is_adoption_unfinished() { [[ -r $state_root/state/$service.adoption ]]; }
+is_adoption_unfinished() { [[ -r ${path_of[adoption]/<service>/$service} ]]; }
 
 # begin_adoption RESTART_POLICY
 begin_adoption() {
   make_state_directory state
-  write_durably "$state_root/state/$service.adoption" 0644 "$1"
+  write_durably "${path_of[adoption]/<service>/$service}" 0644 "$1"
   begin_phase adopting
 }
 
 # Returns the restart policy of the unmanaged container in REPLY.
 adopted_restart_policy() {
-  REPLY=$(<"$state_root/state/$service.adoption")
+  REPLY=$(<"${path_of[adoption]/<service>/$service}")
   REPLY=${REPLY:-always} # a power failure may have left the file empty
 }
 
 end_adoption() {
   end_phase
-  rm -f -- "$state_root/state/$service.adoption"
+  rm -f -- "${path_of[adoption]/<service>/$service}"
 }
 END_OF_RUNTIME_FILE
 
@@ -4679,12 +4871,20 @@ add_runtime_file service/recovery.sh <<'END_OF_RUNTIME_FILE'
 #             new     old         Remove the new one, and restore the old one.
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
+#
+# A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
 import common/messages docker/containers docker/flush host/removal
 import service/completion service/containers service/decision service/gate service/inputs service/limits
-import service/options service/phase service/rollback service/settings
+import service/options service/phase service/rollback service/settings service/surge
 
 # Tests whether `recover` has anything to do.
-was_interrupted() { exists "$service.next" || exists "$service.prev" || is_adoption_unfinished; }
+was_interrupted() {
+  exists "$service.next" || exists "$service.prev" || is_adoption_unfinished || was_stopped_for_promotion
+}
+
+was_stopped_for_promotion() {
+  exists "$service" && ! exists "$service.prev" && has_promotable_surge && was_stopped_for_replacement
+}
 
 # Leaves either one container, or a new one on trial with `phase` set accordingly.
 recover() {
@@ -4701,6 +4901,8 @@ recover() {
 
   if exists "$service.next"; then
     recover_unstarted
+  elif was_stopped_for_promotion; then
+    try_restore_previous recovery
   fi
   if exists "$service.prev"; then
     recover_replacement
@@ -4828,9 +5030,9 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/removal.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Removing a service from this host. Its data is always kept.
-import common/messages common/paths common/project common/this_host docker/containers
-import host/inventory host/names host/networks host/ownership host/records host/removal
-import service/containers service/definition service/gate service/inputs service/lock service/network service/options
+import common/files common/messages common/paths common/this_host docker/containers
+import host/inventory host/lifetimes host/networks host/ownership host/removal host/timers
+import service/containers service/definition service/gate service/lock service/network service/options
 import service/settings common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
@@ -4857,7 +5059,7 @@ former_host_main() {
   read_service_containers
   if ! exists "$service"; then
     if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
-      rm -f -- "$roll_state_directory/$service"                 # a rejoin must pass the gate
+      rm -f -- "${path_of[roll]/<service>/$service}"            # a rejoin must pass the gate
       release_claim "$service"
     fi
     log "this host was removed from the service and has no container"
@@ -4897,7 +5099,7 @@ remove_service_container() {
     printf '%s\n' "${container[$id.mount.$number.source]}"
   done | grep . | sort | paste -sd ' ') || true
 
-  rm -f -- "$roll_state_directory/$service_name" # the gate has forgotten this host
+  rm -f -- "${path_of[roll]/<service>/$service_name}" # the gate has forgotten this host
   change_container update --restart=no "$name" || die "$failed" "failed to update container $name"
   change_container stop "$name" || die "$failed" "failed to stop $name"
   remove_container "$name" || die "$failed" "failed to remove $name"
@@ -4909,21 +5111,29 @@ remove_service_container() {
   print_line "$host $name: removed; data is kept${sources:+ in $sources}"
 }
 
-# release_claim SERVICE: once its last container is gone, deletes the copies of a service's secrets and configuration,
-# and frees its name for other deployments. The data keeps its owner.
+# release_claim SERVICE: once its last container is gone, deletes the files of a service, and frees its name for other
+# deployments. The data keeps its owner.
 release_claim() {
-  local name=$1 id kind
+  local name=$1 id
   require_inventory
   for id in "${!service_of[@]}"; do
     [[ ${service_of[$id]} != "$name" ]] || return 0
   done
-  for kind in "${all_kinds[@]}"; do
-    rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
-  done
-  rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
-  rm -f -- "$state_root/state/$name"{,.moved,.staged,.updated} {"$names_root","$mounted_names_root"}/"$name"
-  rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
+  remove_timer "$name" # the container may have been removed manually
+  drop_rules_of "$name" || die "$failed" "failed to unload the firewall rules of $name"
+  release_images "$name"
+  remove_files service "$name"
   flush_host_files
+}
+
+# release_images SERVICE: records that this deployment has run the service's images. On a host with several deployments,
+# images/gc.sh would otherwise keep them, as those of a neighbor.
+release_images() {
+  local file=${path_of[images]/<service>/$1} ids
+  [[ -f $file ]] || return 0
+  ids=$(print_files "$file" "${path_of[former_images]}" | sort --unique)
+  write_durably "${path_of[former_images]}" 0644 "$ids" || # a removal must be able to free a full disk
+    log_error "cannot write ${path_of[former_images]}: a cleanup may keep the images of $1"
 }
 END_OF_RUNTIME_FILE
 
@@ -4972,7 +5182,7 @@ add_runtime_file service/rollback.sh <<'END_OF_RUNTIME_FILE'
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
 import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
 import service/containers service/copies service/create service/gate service/health service/inputs service/limits
-import service/options service/phase service/reload service/settings
+import service/options service/phase service/reload service/settings service/surge
 
 # abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
 abort() {
@@ -5054,7 +5264,7 @@ roll_back_replacement() {
   if exists "$service.prev"; then
     if exists "$service"; then
       new_id=${id_of[$service]}
-      set_aside_failed
+      demote "$new_id" || set_aside_failed
     fi
     rename_container "$service.prev" "$service"
   fi
@@ -5158,7 +5368,8 @@ add_runtime_file service/secrets.sh <<'END_OF_RUNTIME_FILE'
 #
 # A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
 # variable, as at boot, the copy that an earlier run installed is used. copies.sh installs those.
-import common/lists common/messages common/paths common/templates docker/containers service/definition service/settings
+import common/lists common/messages common/paths common/templates docker/client docker/containers
+import service/definition service/settings
 
 # The results of read_secret_values.
 declare -gA secret_values=() # the variables that are or contain secrets
@@ -5171,10 +5382,11 @@ secret_source() {
     REPLY=$host_file
   elif [[ -n ${HERD_SECRETS-} ]]; then
     REPLY=$HERD_SECRETS/$name
-  elif [[ -e $state_root/env-secrets/$service/$name ]]; then # first, because a `mount_as` may have the same name
-    REPLY=$state_root/env-secrets/$service/$name
+  elif [[ -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
+    # This comes first, because a `mount_as` may have the same name.
+    REPLY=${path_of['env-secrets']/<service>/$service}/$name
   else
-    REPLY=$state_root/secrets/$service/$name
+    REPLY=${path_of[secrets]/<service>/$service}/$name
   fi
 }
 
@@ -5263,7 +5475,7 @@ is_client_variable() {
 # not appear in its arguments, so they are passed in an environment file on a pipe. That format has no escapes, so a
 # value with several lines goes through the client's own environment instead.
 create_with_secrets() (
-  local variable
+  local variable errors status=0
   local -a lines=() exported=()
   for variable in "${!secret_values[@]}"; do
     if fits_env_file "${secret_values[$variable]}"; then
@@ -5277,10 +5489,15 @@ create_with_secrets() (
     exec 3< <(printf '%s\n' "${lines[@]}")
     set -- --env-file=/dev/fd/3 "$@"
   fi
-  if ((${#exported[@]} > 0)); then
-    export "${exported[@]}" || exit
-  fi
-  { docker create "$@" 2>&1 >&4 | { cat -v >&2 || true; }; } 4>&1
+  exec 4>&1
+  errors=$(
+    if ((${#exported[@]} > 0)); then
+      export "${exported[@]}" || exit
+    fi
+    exec docker create "$@" 2>&1 >&4
+  ) || status=$?
+  log_docker_errors "$errors"
+  return "$status"
 )
 
 # has_secret_values ID: tests whether an inspected container has the present value of each secret in a variable or an
@@ -5360,7 +5577,7 @@ hide_secrets() {
 print_secret_versions() {
   local kind=$1 name=$2 file
   secret_source "$name" "$3"
-  for file in "$REPLY" "$state_root/$kind/$service"{,.prev}/"$name"; do
+  for file in "$REPLY" "${path_of[$kind]/<service>/$service}"{,.prev}/"$name"; do
     if [[ -f $file && -r $file ]]; then
       cat -- "$file" && echo
     fi
@@ -5502,7 +5719,7 @@ add_runtime_file service/status.sh <<'END_OF_RUNTIME_FILE'
 import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
 import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
 import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
-import service/reports service/secrets service/settings service/stop service/volumes
+import service/reports service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -5549,9 +5766,7 @@ show_status() {
     definition_state="out of date ($action)"
   fi
   log "$state, started ${container[$id.started]%.*}, definition $definition_state"
-  if [[ -n $check_output ]]; then
-    log "$(hide_secrets <<<"$check_output")"
-  fi
+  show_check_output
   if [[ ${container[$id.restarts]} != 0 ]]; then
     log "Docker has restarted the container ${container[$id.restarts]} times"
   fi
@@ -5652,12 +5867,10 @@ add_runtime_file service/stop.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
 # marker file makes every version of the service's script refuse to, until one is run with --start.
-import common/messages common/project docker/containers host/records
+import common/messages common/paths docker/containers host/records
 import service/containers service/lock service/options service/settings
 
-stop_marker() { REPLY=$deployment/kept-stopped/$service; }
-
-is_kept_stopped() { stop_marker && [[ -e $owners/$REPLY ]]; }
+is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
 
 # Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
 keep_stopped() {
@@ -5667,8 +5880,7 @@ keep_stopped() {
   if ! exists "$service" && ! exists "$service.prev"; then
     die "$could_not_run" "$service has no container on this host"
   fi
-  stop_marker
-  write_record "$REPLY"
+  write_record "${path_of[kept_stopped]/<service>/$service}"
 
   for role in "${!id_of[@]}"; do # an unfinished update has several
     is_managed "${id_of[$role]}" || continue
@@ -5689,7 +5901,7 @@ refuse_if_kept_stopped() {
     "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
 }
 
-forget_stop() { stop_marker && update_record "$REPLY"; }
+forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }
 END_OF_RUNTIME_FILE
 
 # ==== service/surge.sh ================================================================================================
@@ -5700,14 +5912,19 @@ add_runtime_file service/surge.sh <<'END_OF_RUNTIME_FILE'
 # Two containers can share neither a name nor a published port. The new version therefore starts as SERVICE.surge, with
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
-import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create
-import service/decision service/definition service/health service/lock service/names service/network service/options
-import service/settings
+#
+# If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
+# while it runs, so the new version starts only once.
+import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
+import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
+import service/copies service/create service/decision service/definition service/description service/health
+import service/lock service/names service/network service/options service/phase service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
 surge_ports=() # "PORT CONTAINER_PORT SURGE_PORT" for each published TCP port
+
+promoted_id='' # the surge container that this run promotes, if any
 
 # Implements --surge. It does nothing unless a running container is about to stop, and has no data.
 start_surge() {
@@ -5732,14 +5949,30 @@ prepare_surge() {
   write_names keep
   prepare_network
   stage_inputs
+  if [[ ${options[mode]} == surge && $action == replace ]] && ! has_exclusive_flag && keeps_mounted_files; then
+    remove_copies .next
+    next_surge_number
+    surge_flags=("${plain_flags[@]}" "--label=org.herdc.surge=$REPLY")
+    return 0
+  fi
+
   for kind in $(used_kinds); do
-    mv -T -- "$state_root/$kind/$service".{next,surge}
+    mv -T -- "${path_of[$kind]/<service>/$service}".{next,surge}
   done
   find_surge_flags
   if ((${#surge_ports[@]} > 0)); then
     with_network_lock set_rules "$first_name.$service.surge" "$(print_surge_rules)" ||
       die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   fi
+}
+
+# Tests for a flag that only one container may have at a time. Docker cannot add it to a running one.
+has_exclusive_flag() {
+  local flag
+  for flag in "${flags[@]}"; do
+    [[ ! $flag =~ ^--(publish|mac-address|network-alias)= ]] || return 0
+  done
+  return 1
 }
 
 # Starts the surge container and waits until it is healthy. Otherwise removes it, and fails.
@@ -5762,7 +5995,7 @@ run_surge_container() {
 # Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it. For
 # --test, it gets no ports either.
 find_surge_flags() {
-  local flag kind port listen
+  local flag kind copies port listen
   surge_flags=() surge_ports=()
   anonymous_mount_flags anonymous_volumes surge_flags
   for flag in "${plain_flags[@]}"; do
@@ -5775,7 +6008,8 @@ find_surge_flags() {
       continue
     elif [[ $flag == --mount=* ]]; then
       for kind in config secrets; do
-        flag=${flag/"source=$state_root/$kind/$service"/"source=$state_root/$kind/$service.surge"}
+        copies=${path_of[$kind]/<service>/$service}
+        flag=${flag/"source=$copies"/"source=$copies.surge"}
       done
     fi
     surge_flags+=("$flag")
@@ -5843,7 +6077,36 @@ remove_surge_after_failure() {
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge ${options[kill]:+kill}
+  if exists "$service.surge"; then
+    remove_surge ${options[kill]:+kill}
+    flush_host
+  else
+    remove_surge # an interrupted run may have left its files
+  fi
+}
+
+# --- Promoting ---
+
+# Tests whether the service has a surge container that was created to be promoted.
+has_promotable_surge() { exists "$service.surge" && inspect_role "$service.surge" && own_label "$REPLY" surge; }
+
+# Sets `promoted_id` if the caller's surge container is what a replacement would create. The inputs must be staged.
+choose_promotion() {
+  local id=${id_of[$service.surge]-}
+  [[ -n ${options[keep_surge]} ]] && ! has_two_containers && has_promotable_surge && is_running "$id" || return 0
+  [[ ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]] || return 0 # this covers the limits
+  needs_no_replacement "$id" && ! is_restart_pending "$id" && keeps_mounted_files || return 0
+  # Both containers have the same /etc/hosts, and only a start removes the lines that the previous one has added.
+  ! has_added_names || return 0
+  promoted_id=$id
+  unstage_mounted_files
+}
+
+# demote ID: makes the container that this run has promoted the surge container again. It keeps running, because the
+# proxies have no other server until the previous container is back. Fails for any other container.
+demote() {
+  [[ $1 == "$promoted_id" ]] && change_container update --restart=no "$service" || return 1
+  rename_container "$service" "$service.surge"
 }
 END_OF_RUNTIME_FILE
 
@@ -5852,13 +6115,14 @@ add_runtime_file service/unowned_volumes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
 # cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
-import common/files common/messages host/data host/markers host/storage service/image
+import common/files common/messages common/paths host/data host/storage service/image
 
-readonly unowned_list=$volume_index/.unowned
+readonly unowned_list=${path_of[unowned_volumes]}
 
 # note_unowned_volume STORAGE
 note_unowned_volume() {
-  { mkdir -p -- "$volume_index" && printf '%s\n' "$1" >>"$unowned_list"; } || die "$failed" "cannot write $unowned_list"
+  { mkdir -p -- "${unowned_list%/*}" && printf '%s\n' "$1" >>"$unowned_list"; } ||
+    die "$failed" "cannot write $unowned_list"
 }
 
 # own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.
@@ -6080,12 +6344,24 @@ restart() {
 # replace ID: the new container is created first, so an invalid definition causes no downtime. The inactive container
 # always has the restart policy `no`, so a reboot cannot start both.
 replace() {
-  create_next "$1"
+  choose_promotion
+  if [[ -n $promoted_id ]]; then
+    flush_host
+    enter_gate "$1" || exit "$waiting"
+  else
+    create_next "$1"
+  fi
+
   begin_phase replacing
   stop_previous
   install_inputs
   rename_container "$service" "$service.prev" || abort "failed to rename $service"
-  start_next
+  if [[ -n $promoted_id ]]; then
+    reset_names_copy
+    give_name "$service.surge"
+  else
+    start_next
+  fi
 }
 
 # adopt ID: like `replace`, for an unmanaged container. That is kept afterwards.
@@ -6122,9 +6398,14 @@ stop_previous() {
   change_container stop "$service" || abort "failed to stop $service"
 }
 
-start_next() {
-  rename_container "$service.next" "$service" || abort "failed to rename $service.next"
+# give_name ROLE: gives a new container the service's name, and then its restart policy.
+give_name() {
+  rename_container "$1" "$service" || abort "failed to rename $1"
   change_container update --restart="${flag_value[restart]}" "$service" || abort "failed to update the new container"
+}
+
+start_next() {
+  give_name "$service.next"
   start_container "$service" || abort "failed to start the new container"
 }
 
@@ -6156,7 +6437,9 @@ confirm_action() {
     add:* | restart:* | replace:* | adopt:*) treatment=started ;;
     keep:unchanged: | keep:unchanged:brief) treatment=untouched ;;
   esac
-  if [[ ${options[trial]} != start ]]; then
+  if [[ ${options[trial]} != start && -n $promoted_id ]]; then
+    await_health "$service" untouched || status=$? # it has settled as the surge container
+  elif [[ ${options[trial]} != start ]]; then
     await_health "$service" "$treatment" || status=$?
   fi
   if stays_on_trial "$status"; then
@@ -6243,7 +6526,7 @@ commit_action() {
     remove_previous # before its files, because recovery.sh would restore it as long as it exists
   fi
   commit_phase
-  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the previous image"
+  record_image || log_error "cannot write to ${path_of[state]%/*}: a cleanup may remove the previous image"
   if exists "$service.surge" && [[ -z ${options[keep_surge]} ]]; then
     remove_surge
   fi
@@ -6255,7 +6538,7 @@ commit_action() {
   fi
 
   inspect_role "$service"
-  record_applied_settings "$id" || log_error "cannot write to $state_root/state"
+  record_applied_settings "$id" || log_error "cannot write to ${path_of[state]%/*}"
   record_volumes rename
   record_anonymous_volumes "$id"
   record_volume_contents
@@ -6289,7 +6572,7 @@ add_runtime_file service/volumes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
+import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes
 import host/data host/markers host/ownership host/records host/volume_files
 import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
 import service/options service/settings service/unowned_volumes
@@ -6530,12 +6813,13 @@ require_write_access() {
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
 require_no_overlap() {
   local path=$1 file other ours theirs
-  local -a markers
+  local -a markers volume_records
   if recorded_volume_name "$service" "$path"; then
     return 0
   fi
-  for file in "$owners"/*/volumes/*; do
-    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
     ours=$(realpath --canonicalize-missing -- "$path")
     while read -r _ other; do
       [[ $other == /* ]] || continue
@@ -6576,11 +6860,13 @@ check_named_volume() {
 # require_own_volume NAME: exits if a Docker volume that is new to the service holds the data of another deployment.
 require_own_volume() {
   local name=$1 file other
+  local -a volume_records
   if is_known_volume "$name"; then
     return 0
   fi
-  for file in "$owners"/*/volumes/*; do
-    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
     while read -r _ other; do
       [[ $other != "$name" ]] ||
         die "$could_not_run" "the Docker volume $name holds data of another deployment, according to $file;" \
@@ -6702,7 +6988,7 @@ create_docker_volume() {
 # record_volumes keep_names|rename: adds the writable volumes to the host's records. Known storage keeps its name until
 # no rollback is possible.
 record_volumes() {
-  local renaming=$1 file=$owners/$deployment/volumes/$service name storage has_changed=''
+  local renaming=$1 file=${path_of[volumes]/<service>/$service} name storage has_changed=''
   local -A names=()
   local -a lines=()
   if [[ -f $file ]]; then
@@ -6723,6 +7009,6 @@ record_volumes() {
   for storage in "${!names[@]}"; do
     lines+=("${names[$storage]} $storage")
   done
-  write_record "$deployment/volumes/$service" "${lines[@]}"
+  write_record "${path_of[volumes]/<service>/$service}" "${lines[@]}"
 }
 END_OF_RUNTIME_FILE

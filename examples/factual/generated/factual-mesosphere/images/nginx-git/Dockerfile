@@ -26,6 +26,6 @@ COPY std/git.sh /usr/local/bin/nginx-git
 
 USER 8180:8180
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/nginx-git", "health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/nginx-git", "health"]
 
 ENTRYPOINT ["/usr/local/bin/nginx-git"]

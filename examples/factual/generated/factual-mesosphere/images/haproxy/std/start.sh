@@ -9,6 +9,7 @@
 #   haproxy-start health            Exit with status 0 if a worker responds
 #
 #   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
+#   /etc/haproxy/herd/NAME.routes   The route table, with the facts about that configuration
 #   /etc/haproxy/herd/NAME.apps     The app table for haproxy-refresh; optional
 #   /etc/haproxy/herd/NAME.settings Certificates, host names and the secret for Marathon; optional
 #   /run/secrets/NAME               Certificates, and files of `user:hash` lines for `http_auth(NAME)`
@@ -41,11 +42,14 @@ die() {
 }
 
 config=''
+route_table=''
 find_config() {
   local -a found=("$config_directory"/*.cfg)
   [[ -f ${found[0]} ]] || die "no configuration found in $config_directory"
   ((${#found[@]} == 1)) || die "more than one configuration found in $config_directory: ${found[*]##*/}"
   config=${found[0]}
+  route_table=${config%.cfg}.routes
+  [[ -s $route_table ]] || die "the route table $route_table is missing"
 }
 
 # --- User lists ---
@@ -58,7 +62,7 @@ user_lists() {
   chmod 0600 "$1"
   while read -r name; do
     user_list "$name" >>"$1"
-  done < <(grep -o 'http_auth([A-Za-z0-9_.:-]*)' "$config" | sed 's/^http_auth(//; s/)$//' | sort -u)
+  done < <(sed -n 's/^users //p' "$route_table")
 }
 
 # The crypt(3) hashes that are accepted: SHA-512, SHA-256, yescrypt and bcrypt. MD5 and DES are rejected.
@@ -139,7 +143,7 @@ save_state() {
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
   awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" -v drained="$data/drained" \
-    -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
+    -f "$library/haproxy-state.awk" "$route_table" "$run/dump" >"$run/servers.state.new"
   mv "$run/servers.state.new" "$run/servers.state"
   rm -f "$run/dump" "$run/settled"
 }

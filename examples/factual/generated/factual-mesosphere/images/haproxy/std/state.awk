@@ -1,4 +1,4 @@
-# Creates a server state file from the configuration (first file) and a dump of `show servers state` (second file).
+# Creates a server state file from the route table (first file) and a dump of `show servers state` (second file).
 #
 # - A static server is kept only if its address is unchanged, because the state file would override the configured port.
 #   For the same reason, the check port and the use of TLS are taken from the configuration.
@@ -18,22 +18,31 @@ BEGIN { if (drained != "") while ((getline name < drained) > 0) is_drained[name]
 
 FNR == 1 { ++file }
 
-file == 1 && /^[a-z]/ { section = $1 == "backend" ? $2 : "" }
-file == 1 && section == "" { next }
-file == 1 && $1 == "server" { address[section, $2] = $3; order[++count] = section SUBSEP $2 }
-file == 1 && $1 == "server-template" { slots[section, $2] = substr($3, 3) + 0 }
-file == 1 && $1 ~ /^server(-template)?$/ {
-  for (i = 4; i <= NF; ++i) {
-    if ($i == "ssl") tls[section, $2] = 1
-    if ($i == "port") check_port[section, $2] = $(i + 1)
-    if ($i == "weight" && $(i + 1) == 0) unused[section, $2] = 1
-  }
-  if ((section, $2) in unused) next
-  if ($1 == "server") serves[section] = has_static[section] = 1
-  else if (!(section in heir)) heir[section] = $2
+# A row of the table is "KIND BACKEND[/NAME] FIELD=VALUE...".
+file == 1 {
+  split($2, key, "/")
+  backend = key[1]
+  server = key[1] SUBSEP key[2]
+  split("", field)
+  for (i = 3; i <= NF; ++i) field[substr($i, 1, index($i, "=") - 1)] = substr($i, index($i, "=") + 1)
 }
-file == 1 && $1 == "http-check" && $NF == "elected_time" { leader[section] = 1 }
-file == 1 && / on-marked-down / { selects_role[section] = 1 }
+file == 1 && $1 == "route" {
+  if ("starts_down" in field) leader[backend] = 1
+  if ("selects_role" in field) selects_role[backend] = 1
+}
+file == 1 && $1 == "server" {
+  order[++count] = server
+  address[server] = field["address"]
+  if ("host" in field && field["host"] in is_drained) is_on_drained_host[server] = 1
+}
+file == 1 && $1 == "slots" { slots[server] = field["count"] + 0 }
+file == 1 && ($1 == "server" || $1 == "slots") {
+  tls[server] = "tls" in field
+  check_port[server] = field["check_port"]
+  if (field["weight"] == "0") unused[server] = 1
+  else if ($1 == "server") serves[backend] = has_static[backend] = 1
+  else if (!(backend in heir)) heir[backend] = key[2]
+}
 file == 1 { next }
 
 # Keeps the current line, for the server or template `name`. The check port 9 is a placeholder that the refresher sets.
@@ -104,9 +113,7 @@ END {
   for (i = 1; i <= count; ++i) {
     split(order[i], part, SUBSEP)
     split(address[order[i]], place, ":")
-    name = part[2]
-    sub(/.*:/, "", name)
-    is_in_maintenance = (name in is_drained) && !(part[1] in selects_role)
+    is_in_maintenance = (order[i] in is_on_drained_host) && !(part[1] in selects_role)
     if (((part[1] in leader) || is_in_maintenance) && !(order[i] in seen) && place[1] ~ /^[0-9.]+$/)
       printf "0 %s 0 %s %s 0 %d 1 1 0 8 2 0 6 0 0 0 - %s - %d %d - - 0\n", part[1], part[2], place[1],
         !(part[1] in leader), place[2], tls[order[i]], check_port[order[i]]

@@ -69,11 +69,16 @@ back_up() {
 fall_back() {
   local deadline=$((SECONDS + fallback_seconds)) first=${BACKUP_MEMBERS%% *} status=0
   while ((SECONDS < deadline)); do
-    [[ -z $(reachable_members "$first") ]] || { echo "the job on ${first%:*} makes the backup" && return; }
+    if [[ -n $(reachable_members "$first") ]]; then
+      echo "the job on ${first%:*} makes the backup"
+      return 0
+    fi
     sleep 2
   done
   "$0" backup || status=$?
-  ((status == status_locked)) || return "$status"
+  if ((status != status_locked)); then
+    return "$status"
+  fi
   echo "the job on ${first%:*} is making the backup"
 }
 

@@ -4,7 +4,7 @@
 # Manages service zookeeper of cluster small. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    small.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+    small.invalid/zookeeper:3bae93410aaf8831e6301a0ba5a7a060
   )
   host_names=(
     box1:192.168.1.10
@@ -59,7 +59,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=small.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=small.invalid/zookeeper:3bae93410aaf8831e6301a0ba5a7a060
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

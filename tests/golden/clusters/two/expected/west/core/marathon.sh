@@ -4,7 +4,7 @@
 # Manages service marathon of cluster west. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -41,7 +41,7 @@ definition() {
     --env=MARATHON_MESOS_USER=root
     --env=MARATHON_TASK_LAUNCH_TIMEOUT=300000
     --env=MARATHON_ZK='zk://west-ops1:2181,west-ops2:2181,west-ops3:2181/marathon'
-    --health-interval=10s
+    --health-interval=60s
     --health-timeout=5s
     --health-start-period=120s
     --health-retries=3
@@ -72,7 +72,7 @@ ready_port=8080
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=registry.west.example.com:5000/zookeeper:3bae93410aaf8831e6301a0ba5a7a060
 gate=(
   /usr/local/bin/zookeeper-roll
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'

@@ -4,7 +4,7 @@
 # Manages service bind of cluster names. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    names.invalid/bind:5dd67058878bd3076b17da0fb2be8cf8
+    names.invalid/bind:9149a98fb0f31ff2ae197c53172ef0e9
   )
   host_network_ports=(
     53/tcp

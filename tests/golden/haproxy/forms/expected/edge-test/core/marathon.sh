@@ -4,7 +4,7 @@
 # Manages service marathon of cluster edge-test. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping

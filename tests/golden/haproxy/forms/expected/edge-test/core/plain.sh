@@ -4,7 +4,7 @@
 # Manages service plain of cluster edge-test. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
-    edge-test.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    edge-test.invalid/haproxy:92d16c3607025179966fb3bec699e49a
   )
   host_names=(
     edge1:10.88.0.1
@@ -51,7 +51,7 @@ ready_port=18001
 networks=(default)
 
 # Configuration files. Changing them does not replace the container.
-config_files=(haproxy/plain.cfg haproxy/plain.map haproxy/plain.apps)
+config_files=(haproxy/plain.cfg haproxy/plain.map haproxy/plain.routes haproxy/plain.apps)
 config_directory=/etc/haproxy/herd
 config_validate=(/usr/local/bin/haproxy-start check)
 config_verify=(/usr/local/bin/haproxy-start check --running)

@@ -4,7 +4,7 @@
 # Manages service lb of cluster shop. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/lb,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/lb,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/lb,target=/etc/hosts'
-    shop.invalid/haproxy:06170da18967f450ca7ed149d0c8f43c
+    shop.invalid/haproxy:92d16c3607025179966fb3bec699e49a
   )
   host_names=(
     ops1:10.0.0.1

@@ -4,7 +4,7 @@
 # Manages service names of cluster schedulers. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:0356fd01b8370e61b8a4d3819f3e2735
+    registry.example.org/bind:163d60a64ef13f09d65623abd39013b3
   )
   host_network_ports=(
     53/tcp

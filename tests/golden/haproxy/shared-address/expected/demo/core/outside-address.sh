@@ -4,7 +4,7 @@
 # Manages service outside-address of cluster demo. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.0.0.100
     --env=CHECKS='80,443'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside-address,target=/etc/hosts'
-    demo.invalid/keepalived:ad4e6047c6e80f85de1896e006d47f1a
+    demo.invalid/keepalived:74cc553108ccb991ebf27968daaf99ff
   )
 }
 

@@ -4,7 +4,7 @@
 # Manages service edge of cluster old. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -50,7 +50,7 @@ hosts=(ops1 ops2)
 ready_port=80
 
 # Configuration files. Changing them does not replace the container.
-config_files=(haproxy/edge.cfg haproxy/edge.map)
+config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.routes)
 config_directory=/etc/haproxy/herd
 config_validate=(/usr/local/bin/haproxy-start check)
 config_verify=(/usr/local/bin/haproxy-start check --running)

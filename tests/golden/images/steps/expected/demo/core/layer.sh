@@ -4,7 +4,7 @@
 # Manages service layer of cluster demo. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/layer,target=/etc/hosts'
-    registry.example.com:5000/layered-app:020bc8118f18551168eeaa1d9b5d891c
+    registry.example.com:5000/layered-app:6be0a46174cb2b03f310539c8e0d685a
   )
   host_names=(
     ops1:10.0.0.1

@@ -4,7 +4,7 @@
 # Manages service zookeeper of cluster coordination. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -39,7 +39,7 @@ definition() {
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --label=racks=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+    registry.example.com:5000/zookeeper:3bae93410aaf8831e6301a0ba5a7a060
   )
   host_names=(
     stage-zk1:10.1.0.11

@@ -4,7 +4,7 @@
 # Manages service masters of cluster farm. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -38,7 +38,7 @@ definition() {
     --env=MESOS_WORK_DIR=/workdir
     --env=MESOS_ZK='zk://ops1:2181,ops2:2181,ops3:2181/mesos'
     --health-cmd='exec /bin/bash /usr/local/bin/mesos-master-health'
-    --health-interval=10s
+    --health-interval=60s
     --health-timeout=5s
     --health-start-period=60s
     --health-retries=3
@@ -68,7 +68,7 @@ ready_port=5050
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=farm.invalid/zookeeper:3bae93410aaf8831e6301a0ba5a7a060
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

@@ -4,7 +4,7 @@
 # Manages service netboot of cluster boot. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -34,7 +34,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8070
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/netboot,target=/etc/hosts'
-    boot.invalid/tftp:e9faa13dc5cb726c9856c51d997870c8
+    boot.invalid/tftp:66026350a2872cad9541069a4314aea0
   )
   host_network_ports=(
     8070/tcp

@@ -4,7 +4,7 @@
 # Manages service edge of cluster demo. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    demo.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    demo.invalid/haproxy:92d16c3607025179966fb3bec699e49a
   )
   host_names=(
     ops1:10.0.0.1
@@ -54,7 +54,7 @@ hosts=(ops1 ops2 ops3)
 networks=(default)
 
 # Configuration files. Changing them does not replace the container.
-config_files=(haproxy/edge.cfg haproxy/edge.map)
+config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.routes)
 config_directory=/etc/haproxy/herd
 config_validate=(/usr/local/bin/haproxy-start check)
 config_verify=(/usr/local/bin/haproxy-start check --running)

@@ -4,7 +4,7 @@
 # Manages service bills of cluster demo. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:fc689b74480485e87b4043b8d9e1826c
+    registry.example.com:5000/postgres:f402eee25e28e78c9aeb762fb2ce833c
   )
   host_names=(
     ops1:10.0.0.1

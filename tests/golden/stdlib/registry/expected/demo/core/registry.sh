@@ -4,7 +4,7 @@
 # Manages service registry of cluster demo. Run it on each of the service's hosts. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../runtime/import.sh"
 import service/main
 
 # The command for this host, which --print shows. At run time, the script adds only its bookkeeping
@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/disk/registry,target=/data'
     --env=GOMAXPROCS=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/registry,target=/etc/hosts'
-    ops1:5000/registry:55767d06df8b9f0301fbf0230c89ed90
+    ops1:5000/registry:d8f71f11633def94a7b8207d86f9f0f2
   )
   host_names=(
     ops1:10.0.0.1

@@ -112,7 +112,8 @@
       register: herd_other_probes
       changed_when: false
 
-    - name: Fetch the digests of their secrets
+    # The selected hosts show whether a secret of an excluded launcher changes.
+    - name: Fetch the digests of the secrets
       ansible.builtin.command:
         argv: >-
           {%- set words = herd_call + ['digest_secrets', herd_token] -%}
@@ -120,9 +121,9 @@
             {%- set _ = words.extend(service.secrets | intersect(herd_delivered_names) | map('regex_replace', '^', 'service:' ~ service.name ~ ':')) -%}
           {%- endfor -%}
           {{ words }}
-      loop: "{{ herd_targets[1:] }}"
+      loop: "{{ herd_targets | intersect(herd_machines) if herd_excluded_launchers else herd_targets[1:] }}"
       delegate_to: "{{ item }}"
-      register: herd_other_secrets
+      register: herd_digests
       changed_when: false
       no_log: true # a digest allows guesses
 
@@ -159,11 +160,11 @@
       {{ hosts }}
 
 # Each line of an answer is "service:SERVICE:SECRET DIGEST".
-- name: Compare their secrets with the new values
+- name: Compare the secrets with the new values
   ansible.builtin.set_fact:
     herd_outdated_secrets: >-
       {%- set outdated = [] -%}
-      {%- for answer in herd_other_secrets.results -%}
+      {%- for answer in herd_digests.results -%}
         {%- for line in answer.stdout_lines | select('match', 'service:[^: ]+:[^: ]+ ') -%}
           {%- set kind, service, name = line.split()[0].split(':') -%}
           {%- if name in herd_delivered_names -%}
@@ -202,8 +203,14 @@
       {{ report.get('resource', report.kind) }}: {{ report.error }}
       {% endif %}
       {% endfor %}
-      {% for copy in herd_outdated_secrets %}
+      {% for copy in herd_outdated_secrets | rejectattr('host', 'in', herd_selected) %}
       The secret {{ copy.secret }} has changed, but {{ copy.service }} would keep its old value; add {{ copy.host }} to --limit.
+      {% endfor %}
+      {% set changed = herd_outdated_secrets | map(attribute='secret') | list + herd_reports | map(attribute='changed_secrets', default=[]) | flatten %}
+      {% for launcher in herd_excluded_launchers %}
+      {%   for name in launcher.secrets | intersect(changed) %}
+      The secret {{ name }} has changed, but the apps and jobs on {{ launcher.name }} would keep its old value; add {{ launcher.hosts[0] }} to --limit.
+      {%   endfor %}
       {% endfor %}
       {% if herd_changes_tunnel | bool and herd_unselected %}
       This run changes the encryption, which would cut off the hosts that --limit excludes. Only `herdc deploy` can add a host while another is down.

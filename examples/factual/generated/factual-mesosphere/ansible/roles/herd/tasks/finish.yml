@@ -2,7 +2,7 @@
 # Runs after a failure too.
 - name: Remove old images
   ansible.builtin.command:
-    argv: "{{ herd_call + ['run', herd_release.stdout, 'images/gc.sh'] }}"
+    argv: "{{ herd_call + ['collect_images', herd_release.stdout] }}"
   become: true
   when:
     - not ansible_check_mode and not herd_has_failed
@@ -80,3 +80,12 @@
   ansible.builtin.fail:
     msg: The deployment has stopped because of the error above.
   when: herd_has_failed
+
+- name: Report the judgement
+  ansible.builtin.fail:
+    msg: |-
+      {% for failure in herd_failures %}
+      {{ failure }}
+      {% endfor %}
+      All selected hosts have the new version, but the cluster is not healthy.
+  when: herd_failures | length > 0

@@ -83,6 +83,8 @@
     herd_examined: {}
     herd_steps: []
     herd_done: []
+    herd_failures: []
+    herd_warnings: []
   vars:
     herd_others: "{{ herd_excluded.results | selectattr('rc', 'defined') | rejectattr('rc') | map(attribute='item') | list }}"
 

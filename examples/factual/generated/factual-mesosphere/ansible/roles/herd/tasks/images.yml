@@ -5,7 +5,13 @@
   become: true
   vars:
     herd_users: "{{ herd_steps | selectattr('report.needs_image', 'defined') | selectattr('report.needs_image') | list }}"
-    herd_pull: "{{ herd_call + ['pull', herd_release.stdout] + herd_users | map(attribute='name') | list }}"
+    herd_pull: >-
+      {%- set words = herd_call + ['pull', herd_release.stdout] -%}
+      {%- for user in herd_users -%}
+      {%- set _ = words.append(user.name) -%}
+      {%- set _ = words.extend(user.report.get('missing_images', []) | map('regex_replace', '^', '--image=')) -%}
+      {%- endfor -%}
+      {{ words }}
     # A host receives only the images of its own services, whatever it reports.
     herd_missing: >-
       {{ herd_pulled.get('stdout_lines', []) | select | map('from_json') | selectattr('kind', '==', 'image') | map(attribute='resource')

@@ -17,6 +17,15 @@ herd_excused: "{{ (herd_unselected + herd_cluster.resources | selectattr('kind',
 herd_stored_names: "{{ herd_stored.herd_secrets | default({}) | reject('in', herd_cluster.get('secrets_with_source', [])) | list }}"
 # The secrets that this run sends to any host.
 herd_delivered_names: "{{ herd_selected | map('extract', hostvars) | map(attribute='herd_secret_names', default=[]) | flatten | unique }}"
+# The launchers that --limit excludes, among those whose schedulers store secrets.
+herd_excluded_launchers: >-
+  {%- set found = [] -%}
+  {%- for entry in herd_cluster.resources | selectattr('kind', '==', 'launcher') | rejectattr('unpinned', 'defined') -%}
+    {%- if entry.engine not in ['marathon', 'chronos'] and entry.hosts and not entry.hosts | intersect(herd_selected) -%}
+      {%- set _ = found.append(entry) -%}
+    {%- endif -%}
+  {%- endfor -%}
+  {{ found }}
 herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.
@@ -69,3 +78,71 @@ herd_failure: |
   {{ result.item }}: {{ result.get('stderr_lines', []) | last | default(result.get('msg')) }}
   {%   endfor %}
   {% endfor %}
+
+# A list of {message, is_warning, may_recover} for `herd_answer`, which is the result of the probe in judge.yml. The rules
+# are those of `herdc deploy`; see "The judgement of a deployment" in herdc's documentation.
+herd_findings: >-
+  {%- set findings, is_selected = [], herd_host in herd_selected -%}
+  {%- set reports = herd_answer.get('stdout_lines', []) | select('match', '[{]') | map('from_json') | list -%}
+  {%- set entries = dict(herd_services | map(attribute='name') | zip(herd_services)) -%}
+  {%- set healthy = ['healthy', 'running', 'completed', 'succeeded', 'scheduled', 'manual'] -%}
+  {%- set idle = reports | selectattr('kind', '==', 'service') | selectattr('health', 'defined')
+                 | selectattr('health', 'in', ['absent', 'stopped']) | map(attribute='resource') | list -%}
+  {%- set dependents = herd_judged | map(attribute='name') | difference(idle) -%}
+
+  {%- macro add(report, text, is_warning=false, may_recover=false) -%}
+    {%- set name = report.resource if report.get('resource') and report.kind not in ['setup', 'files'] else 'the host' -%}
+    {%- set _ = findings.append({'message': herd_host ~ ': ' ~ name ~ ': ' ~ text, 'is_warning': is_warning, 'may_recover': may_recover}) -%}
+  {%- endmacro -%}
+
+  {#- The subject is BACKEND, or BACKEND/[TARGET:]HOST. A backend without a service leads to an app, or out of the cluster. -#}
+  {%- macro add_route_check(report, text) -%}
+    {%- set backend = report.resource ~ '/' ~ report.subject.split('/')[0] -%}
+    {%- set server_host = report.subject.split('/')[-1].split(':')[-1] if report.name == 'server' else none -%}
+    {%- set targets = herd_cluster.resources | selectattr('kind', '==', 'route')
+                      | selectattr('prefix', 'match', backend | regex_escape ~ '/') | map(attribute='name') | list -%}
+    {%- set counts = targets | intersect(herd_coverage.selected) if targets else report.name == 'route' and not herd_unselected -%}
+    {%- if not [backend, server_host] | intersect(herd_excused.split(',')) -%}
+      {%- set _ = add(report, text, is_warning=not counts, may_recover=true) -%}
+    {%- endif -%}
+  {%- endmacro -%}
+
+  {%- macro add_check(report) -%}
+    {%- set text, entry = 'check `%s` failed: %s' % (report.name, report.summary), entries.get(report.get('resource'), {}) -%}
+    {%- set is_about_tunnel = not entry and report.name in ['encryption', 'mtu'] and report.subject not in herd_selected -%}
+    {%- set is_about_peers = report.name in entry.get('peer_checks', []) and entry.hosts | difference(herd_selected) | length > 0 -%}
+    {%- if report.name in ['route', 'server'] and report.get('subject') -%}
+      {%- set _ = add_route_check(report, text) -%}
+    {%- else -%}
+      {%- set _ = add(report, text, is_warning='is_forecast' in report or is_about_tunnel or is_about_peers) -%}
+    {%- endif -%}
+  {%- endmacro -%}
+
+  {%- macro add_state(report) -%}
+    {%- set entry = entries.get(report.resource, {}) if report.kind == 'service' else {} -%}
+    {%- set is_job = report.kind == 'job' or 'job' in entry -%}
+    {%- set differences = report.get('changes', []) + report.get('drained', []) | map('regex_replace', '$', ' is still drained') | list -%}
+    {%- if 'error' in report -%}
+      {%- set _ = add(report, 'it cannot be examined: ' ~ report.error, is_warning=not is_selected) -%}
+    {%- elif report.get('health', 'healthy') not in healthy -%}
+      {%- set text = (['its state is `%s`' % report.health] + report.get('notes', [])) | join('; ') -%}
+      {%- set _ = add(report, text, is_warning=entry.get('job') == 'manual', may_recover=not is_job and report.resource not in idle) -%}
+    {%- elif is_selected and (report.get('action', 'keep') not in ['keep', 'remove'] or 'unfinished' in report or report.get('drained')) -%}
+      {%- set _ = add(report, (['it differs from the source'] + differences) | join('; ')) -%}
+    {%- endif -%}
+  {%- endmacro -%}
+
+  {%- if herd_answer.get('rc') != 0 -%}
+    {%- set reason = herd_answer.get('stderr_lines', []) | last | default(herd_answer.get('msg')) -%}
+    {%- set _ = add({}, 'it cannot be examined: ' ~ reason, is_warning=not is_selected) -%}
+  {%- endif -%}
+  {%- for report in reports if is_selected or report.get('resource') in dependents -%}
+    {%- if report.kind == 'check' and 'failed' in report -%}
+      {%- set _ = add_check(report) -%}
+    {%- elif report.kind in ['setup', 'files', 'service', 'agent', 'launcher', 'app', 'job'] -%}
+      {%- set _ = add_state(report) -%}
+    {%- elif report.kind == 'route_table' and report.get('held') -%}
+      {%- set _ = add(report, 'some routes answer 503 until `herdc deploy` has moved them') -%}
+    {%- endif -%}
+  {%- endfor -%}
+  {{ findings }}

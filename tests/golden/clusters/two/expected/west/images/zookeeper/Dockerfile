@@ -31,6 +31,6 @@ COPY std/roll.pl /usr/local/bin/zookeeper-roll
 
 USER 2181:2181
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/zookeeper-health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/zookeeper-health"]
 
 ENTRYPOINT ["/usr/local/bin/zookeeper-start"]

@@ -20,6 +20,6 @@ RUN apt-get update \
 
 COPY std/pull.sh /usr/local/bin/herd-pull
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/herd-pull", "health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/herd-pull", "health"]
 
 ENTRYPOINT ["/usr/local/bin/herd-pull"]

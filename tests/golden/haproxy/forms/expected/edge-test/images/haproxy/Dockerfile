@@ -33,6 +33,6 @@ COPY std/nomad.jq /usr/local/lib/haproxy-nomad.jq
 COPY std/slots.awk /usr/local/lib/haproxy-slots.awk
 COPY std/state.awk /usr/local/lib/haproxy-state.awk
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/haproxy-start", "health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/haproxy-start", "health"]
 
 ENTRYPOINT ["/usr/local/bin/haproxy-start"]

@@ -18,6 +18,6 @@ RUN apt-get update \
 
 COPY std/start.sh /usr/local/bin/keepalived-start
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/keepalived-start", "health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/keepalived-start", "health"]
 
 ENTRYPOINT ["/usr/local/bin/keepalived-start"]

@@ -34,7 +34,7 @@ LABEL org.example.role=test
 
 WORKDIR /opt
 
-HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 CMD ["test", "-e", "/opt/files"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["test", "-e", "/opt/files"]
 
 ENTRYPOINT ["/usr/local/bin/run"]
 

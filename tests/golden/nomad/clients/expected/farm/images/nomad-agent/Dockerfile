@@ -32,6 +32,6 @@ COPY std/cli.sh /usr/local/bin/nomad
 
 USER 4646:4646
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 CMD ["/usr/local/bin/nomad-health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=60s --retries=3 CMD ["/usr/local/bin/nomad-health"]
 
 ENTRYPOINT ["/usr/local/bin/nomad-start"]

@@ -4,7 +4,7 @@
 # Prepares a host of group ops to run the containers of cluster demo. See --help.
 # shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal
 set -euo pipefail
-source "$(dirname -- "${BASH_SOURCE[0]}")/../../runtime/import.sh"
+declare -F import >/dev/null || source "$(dirname -- "${BASH_SOURCE[0]}")/../../runtime/import.sh"
 import prepare/main
 
 group=ops

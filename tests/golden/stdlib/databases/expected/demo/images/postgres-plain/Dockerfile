@@ -38,6 +38,6 @@ ENV PATH=/opt/postgresql/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 # Fast shutdown: abort open transactions instead of waiting for clients to disconnect.
 STOPSIGNAL SIGINT
 
-HEALTHCHECK --interval=10s --timeout=5s --start-period=1m CMD ["/usr/local/bin/postgres-health"]
+HEALTHCHECK --interval=1m --timeout=5s --start-period=1m CMD ["/usr/local/bin/postgres-health"]
 
 ENTRYPOINT ["/usr/local/bin/postgres-start"]

@@ -22,6 +22,6 @@ COPY std/health.sh /usr/local/bin/registry-health
 
 USER 5000:5000
 
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/registry-health"]
+HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/usr/local/bin/registry-health"]
 
 ENTRYPOINT ["/usr/local/bin/registry-start"]
