@@ -4,7 +4,6 @@
 # The targets, in milliseconds of CPU time per minute.
 target_with_alerts=5000
 target_without_alerts=2000
-settle_seconds=10 # until Docker has the first result of each check
 
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
 cgroup=$cgroups/${WORK##*/}-ops100
@@ -14,6 +13,7 @@ cpu_ms() { awk '$1 == "usage_usec" { printf "%d\n", $2 / 1000 }' "$cgroup/cpu.st
 # Prints when the report for the alerts has last run the probe. A process on the host would be counted.
 last_probe() { stat --format=%Y "/proc/${machine_pid[ops100]}/root/run/herd/"*.report-results; }
 
+has_first_results() { sleep 5 && [[ -z $(on ops100 docker ps --quiet --filter health=starting) ]]; }
 has_probed_since() { sleep 1 && (($(last_probe) > $1)); } # TIME
 await_probe() { wait_for 600 "the next probe" has_probed_since "$EPOCHSECONDS"; }
 
@@ -50,13 +50,14 @@ use_cached_images
 
 misses=()
 deploy --build-network host --wait 300
-sleep "$settle_seconds"
+wait_for 180 "Docker's first checks" has_first_results # each of them makes the next report run the probe
+sleep 35 # until that report has started
 # Most reports skip the probe, so this measures one whole cycle of them.
 await_probe
 measure "the starter with alerts" "$target_with_alerts" await_probe
 
 cp "$WORK/starter.herd" "$source/cluster.herd"
 deploy --build-network host --prune
-sleep "$settle_seconds"
+sleep 10
 measure "the starter" "$target_without_alerts" sleep 60
 ((${#misses[@]} == 0)) || fail "these miss their targets: ${misses[*]}"
