@@ -51,7 +51,7 @@ use_cached_images
 misses=()
 deploy --build-network host --wait 300
 wait_for 180 "Docker's first checks" has_first_results # each of them makes the next report run the probe
-sleep 35 # until that report has started
+sleep 35                                               # until that report has started
 # Most reports skip the probe, so this measures one whole cycle of them.
 await_probe
 measure "the starter with alerts" "$target_with_alerts" await_probe
