@@ -23,8 +23,6 @@ inline constexpr const char* project_settings = "project.conf";
 inline constexpr const char* hosts_settings = "hosts.conf";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
-/// The start of the lines of haproxy/PROXY.map that continue with "PATTERN BACKEND TARGET...".
-inline constexpr std::string_view route_table_prefix = "# route ";
 
 /// Returns "CLUSTER:ENVIRONMENT:PROJECT_ID", under which hosts record the owner of a deployment.
 inline std::string identity_of(const model::Model& model) {
@@ -119,7 +117,7 @@ struct Deployment {
     Names after = {};                  ///< the services and jobs that start before it
     Names after_start = {};            ///< those of them that need not be healthy by then
     Names mounted_volumes = {};        ///< including those that it only reads
-    std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_prefix`
+    std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_of`
     Names client_hosts = {};       ///< the hosts of its members and of everything that references it
     std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
     std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
@@ -233,8 +231,8 @@ struct Deployment {
 /// Returns the source of a secret, or std::nullopt if it is already on the hosts.
 std::optional<Deployment::Secret> source_of(model::SecretView secret);
 
-/// Returns the lines of a proxy's route table without `route_table_prefix`, or none if `tree` lacks the
-/// proxy.
+/// Returns "PATTERN BACKEND TARGET..." for each pattern in a proxy's route table, or nothing if `tree` lacks
+/// the proxy.
 std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::string& proxy);
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
