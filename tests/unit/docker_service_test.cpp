@@ -57,7 +57,7 @@ TEST_CASE("each field becomes its flag") {
        {"--restart=on-failure:3", "--user=5:6", "--workdir=/w", "--stop-signal=SIGINT",
         "--log-opt=max-size=1m", "--log-opt=max-file=7", "--publish=\"$address\":8080:80/tcp",
         "--publish=\"$address\":53:53/udp", "--mount='type=bind,\"source=/disk/a,b\",target=/data,readonly'",
-        "--label=x.y='$z'", R"(--health-cmd='["CMD", "test", "a b", "it'\''s"]')", "--health-interval=60s",
+        "--label=x.y='$z'", R"(--health-cmd='["CMD", "test", "a b", "it'\''s"]')", "--health-interval=10s",
         "--health-timeout=5s", "--health-start-period=30s", "--health-retries=3"}) {
     CAPTURE(flag);
     CHECK(has(flags, flag));

@@ -68,8 +68,7 @@ TEST_CASE("each call of a deployment has a wait with a description") {
   const auto source = FakeCluster::source();
   const Scope scope{.cluster = source, .hosts = {"h1", "h2", "h3"}, .prune = true};
   artifact::Tree tree;
-  tree.artifacts["haproxy/edge.cfg"] = {};
-  tree.artifacts["haproxy/edge.map"] = {};
+  tree.artifacts["haproxy/edge.routes"] = {};
   FakeCluster cluster;
   std::map<std::size_t, std::string> activities;  // by the index of the call that follows
   const auto record = [&](const Event& event) {

@@ -71,7 +71,7 @@ LABEL x.y="it's"
 
 WORKDIR "/a b"
 
-HEALTHCHECK --interval=60s --timeout=5s --start-period=30s --retries=3 CMD ["/check", "a\nb"]
+HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 CMD ["/check", "a\nb"]
 
 ENTRYPOINT ["/usr/local/bin/app"]
 
