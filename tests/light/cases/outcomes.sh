@@ -120,7 +120,7 @@ assert_matches '^row$'
 is_drained() { on ops100 test -s /run/herd/e2e.drained; }
 has_ready_servers() { # the seventh column has the administrative state
   on ops100 docker exec --interactive www socat - UNIX-CONNECT:/run/haproxy/admin.sock <<<'show servers state' |
-    awk '$4 ~ /^web/ { ++count; held += $7 != 0 } END { exit count != 2 || held }'
+    awk '$4 ~ /local$/ { ++count; held += $7 != 0 } END { exit count != 2 || held }'
 }
 start_slow_update() { # OLD NEW
   change cluster.herd "$1" "$2"
