@@ -93,7 +93,7 @@ wait_for 120 "the alert" is_silenced
 sleep 45 # longer than a silence
 assert_messages 2
 send KILL
-on ops100 sh -c 'pgrep -f "core/worke[r].sh --json --wait" | xargs -r kill -s KILL' # it would go on waiting
+on ops100 sh -c 'pgrep -f "deploy[.]sh --serve" | xargs -r kill -s KILL' # it would go on waiting
 wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): worker is degraded'
 assert_messages 3
 
