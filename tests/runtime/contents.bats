@@ -70,7 +70,8 @@ check_change() {
   for code in "$1" "$2"; do
     cd "$volume" || exit
     eval "$code"
-    run_bash host/contents 'load_project; record_contents "$1" rows "$2"; echo "${contents[state]}"' \
+    run_bash 'common/project host/contents' \
+      'load_project; record_contents "$1" rows "$2"; echo "${contents[state]}"' \
       "$volume" "${4:-single}"
   done
   assert_equal "$output" "$3"
