@@ -21,10 +21,12 @@ all_members_serve || fail "a member of the ensemble does not serve"
 for host in "${machines[@]}"; do assert_equal "the page on $host" v1 "$(page "$host")"; done
 
 commit "First deployment"
-deployed=$(snapshot | grep -v /e2e/revision) # that file records the new commit
+# A deployment without changes still records the new commit, and its judgement in the history.
+snapshot_without_history() { snapshot | grep -v -e /e2e/revision -e /e2e/commands/log; }
+deployed=$(snapshot_without_history)
 deploy --locked
 assert_matches '^No changes\.'
-assert_equal "a server after another deployment" "$deployed" "$(snapshot | grep -v /e2e/revision)"
+assert_equal "a server after another deployment" "$deployed" "$(snapshot_without_history)"
 assert_empty "the project" on workstation git status --short
 
 expect 0 workstation herdc status
