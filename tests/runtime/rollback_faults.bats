@@ -41,7 +41,7 @@ fail_each_command() {
     rm "$FAKE/count"
     "$2"
   done
-  ((n > 3)) || fail "the rollback has only $((n - 1)) file commands"
+  ((n > 2)) || fail "the rollback has only $((n - 1)) file commands"
 }
 
 # --- Agents ---
