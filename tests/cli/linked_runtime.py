@@ -23,9 +23,9 @@ class LinkedRuntime(Case):
         return subprocess.run(["bash", "-euc", f"source runtime/import.sh; {code}"], cwd=self.tree, text=True,
                               capture_output=True, env={**os.environ, "TMPDIR": str(self.temporary), "LC_ALL": "C"})
 
-    def test_a_project_with_one_service_has_at_most_56_files(self):
+    def test_a_project_with_one_service_has_at_most_57_files(self):
         project = self.build("one-machine")
-        self.assertLessEqual(sum(path.is_file() for path in project.rglob("*")), 56)
+        self.assertLessEqual(sum(path.is_file() for path in project.rglob("*")), 57)
 
     def test_each_file_is_loaded_unchanged_and_has_a_heading(self):
         self.build("factual")

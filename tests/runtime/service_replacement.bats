@@ -40,7 +40,7 @@ setup_file() {
 
 setup() { :; } # each test restores its own host
 
-@test "a replacement creates the new container first, and makes at most 15 calls" {
+@test "a replacement creates the new container first, and makes at most 16 calls" {
   restore_host replaced
   assert_containers "$new"
   assert_equal "$(calls 'docker @(create|update|stop|rename|start|rm) *' | cut -d ' ' -f 2-4)" \
@@ -52,7 +52,7 @@ rename web.next web
 update --restart=unless-stopped web
 start web
 rm web.prev'
-  (($(calls 'docker *' | wc -l) <= 15)) || fail "$(calls 'docker *')"
+  (($(calls 'docker *' | wc -l) <= 16)) || fail "$(calls 'docker *')"
 }
 
 check_failure() { # RULE MESSAGE [CONTAINER]

@@ -71,12 +71,14 @@ END
   local changes=$'labels.org.herdc.cluster: a -> b\nMeta[org.herdc.cluster]: a -> b\nlabels.tier: a -> b\n'
   changes+='deployment/web spec.template.metadata.annotations.herdc/secrets: a -> b'
   assert_equal "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
+    --arg changed_secrets '' \
     --from-file "$repository/compiler/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')" \
     'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b'
 }
 
 @test "the output of apt is not part of the progress of a launch" {
-  local code='start_reports; begin_capture "$FAKE"; releases=$FAKE; has_launch_tools() { false; }; launch R marathon'
+  local code='start_reports; begin_capture "$FAKE"; path_of[launched]=$FAKE/launched
+    has_launch_tools() { false; }; launch R marathon'
   stub apt-get 'echo Unpacking; echo debconf >&2'
   check_output deploy/scripts "$code" 'installing curl and jq'
   stub apt-get 'echo "E: no network" >&2; return 100'
