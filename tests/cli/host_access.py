@@ -60,7 +60,7 @@ class Sudo(Output):
         self.assertIn("without its answer", self.run_command("logs", "site", code=1).err)
         for operation in "update", "deliver", "identify":
             self.answer(operation, status=1)
-            self.assertIn("without its answer", self.deploy(code=1).err)
+            self.assertIn("ops1", self.deploy(code=1).err)  # a session carries the status in its answer
 
 
 class Blockers(Output):
@@ -90,11 +90,9 @@ class Blockers(Output):
         self.answer("connect")  # the services are down
         self.assertNotIn("firewall", self.deploy(code=1).err)
 
-    def test_a_wait_is_shown(self):
-        self.answer("deliver", log="other output\nwaiting for dpkg\n")
-        output = self.deploy().out
-        self.assertRegex(output, r"ops1.*waiting for dpkg\.\.\.")
-        self.assertNotIn("other output", output)
+    def test_a_success_shows_no_log_and_looks_for_no_firewall(self):
+        self.answer("deliver", log="other output\n")
+        self.assertNotIn("other output", self.deploy().out)
         self.assertEqual(self.calls("connect"), [])
 
 

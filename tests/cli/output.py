@@ -176,6 +176,10 @@ class Waits(Output):
         self.answer("probe", shell=self.WAIT)
         self.assert_line("ops1: examining the host and its services", "status", "--format=json")
 
+    def test_a_busy_package_manager(self):
+        self.answer("deliver", shell=f"echo herd:activity waiting for dpkg >&2; {self.WAIT}")
+        self.assert_line("ops1: waiting for dpkg", "deploy", "--yes")
+
     def test_this_machine(self):
         self.fake("slow", f"{self.WAIT}; echo value")
         self.source(more='secret token { command = ["slow"] }\n')
