@@ -31,7 +31,7 @@ class Limits(Case):
 
     def lowest(self, name, text):
         """Finds the lowest limit by bisection. The cost of a source is unspecified, but it is counted exactly."""
-        low, high = 0, 50_000 if name == "depth" else 1_000_000
+        low, high = 0, 50_000 if name == "depth" else 4_000_000
         while high - low > 1:
             middle = (low + high) // 2
             low, high = (low, middle) if self.check(text, f"--max={name}={middle}").code == 0 else (middle, high)
