@@ -63,6 +63,12 @@ setup_file() {
 
 setup() { restore_host deployed; }
 
+# record_volume KIND: updates the record of `volume`, and sets `output` to its state.
+record_volume() {
+  run_bash 'common/project host/contents' \
+    'load_project; record_contents "$1" rows "$2"; echo "${contents[state]}"' "$volume" "$1"
+}
+
 # check_change BEFORE CHANGE STATE [KIND]: both codes run in the volume. The record is updated after each.
 check_change() {
   local code clock=0 volume=$BATS_TEST_TMPDIR/$BASHPID
@@ -70,9 +76,7 @@ check_change() {
   for code in "$1" "$2"; do
     cd "$volume" || exit
     eval "$code"
-    run_bash 'common/project host/contents' \
-      'load_project; record_contents "$1" rows "$2"; echo "${contents[state]}"' \
-      "$volume" "${4:-single}"
+    record_volume "${4:-single}"
   done
   assert_equal "$output" "$3"
 }
@@ -129,16 +133,25 @@ big() { truncate --size=9M "$@" && touch --date="@$((++clock))" "$@"; }
     put {a..z}; big main.db          | : >main.db                         | emptied
     put {a..z}; big main.db app.log  | rm main.db                         | emptied
     put {a..z} 1.db; big 2.db        | rm 2.db                            | emptied
+    put a b; truncate -s 99K main.db | rm main.db                         | emptied
+    put {a..z}; big main.db          | rm main.db                         | emptied | replicated
 
     put {a..z}; big main.db          | truncate --size=1K main.db         | held
     put {a..z}; big main.db          | big packed; rm main.db             | held
-    put {a..z}; big main.db          | rm main.db                         | held | replicated
     put {a..z}; big main.db other.db | rm main.db                         | held
     put {a..z}; big app.log db-wal   | : >app.log; rm db-wal              | held
     put {a..z}; big 00{1..9}.sst     | put 010.sst; rm 00?.sst            | held
     put {a..z}; big 1.incr.aof       | touch 2.incr.aof; rm 1.incr.aof    | held
     put {a..z}; big pack-3fa9.pack   | put pack-c07e.pack; rm pack-3*     | held
 END
+}
+
+@test "a replicated volume stays emptied if all instances start from scratch, and recovers if another one fills it" {
+  local members='put base/{a..z}; big base/main.db'
+  local from_scratch='rm -r base; put base/{a..z} base/main.db'
+  check_change "$members" "$from_scratch" emptied replicated
+  (check_change "$members" "$from_scratch; record_volume replicated; big base/main.db" held replicated)
+  (check_change "$members" "$from_scratch; record_volume single; big base/main.db" emptied single)
 }
 
 @test "a large file is found beyond the first entries, and a new one does not end its loss" {

@@ -7,7 +7,7 @@
 BEGIN {
   max_samples = 256
   byte_samples = 64
-  min_data_bytes = 1048576 # below that, a single file with settings can outweigh all others
+  min_data_bytes = 65536 # below that, a single file with settings can outweigh all others
 }
 
 # Names a file independently of its inode, so that a copy or a restore of it counts too.
@@ -95,11 +95,17 @@ function count_rewritten(    i, rewritten) {
   return rewritten
 }
 
+# Tests whether at most a tenth of the recorded bytes remain. Only a complete listing can show that.
+function has_few_bytes() { return share_count > 0 && !is_incomplete && data_bytes * 10 < recorded_data_bytes }
+
+# Tests whether other instances have filled the volume again. If all have started from scratch, the bytes are missing.
+function was_refilled() { return kind == "replicated" && !has_few_bytes() }
+
 # Tests for the turnover of a database that compacts its files. One that starts from scratch has the same names and as
 # many files as before, but its directories are new too.
 function was_replaced_in_operation() {
   if (count * 2 <= recorded_count) return 0
-  if (kind == "replicated") return 1 # the other instances have filled it again
+  if (was_refilled()) return 1
   if (state == "emptied") return 0
   # A compaction can also shrink the data that much, but then rewrites an index, as Valkey does.
   if (bytes * 10 < recorded_bytes && count_rewritten() == 0) return 0
@@ -128,12 +134,12 @@ function index_data_files(    i, is_recorded, series) {
 # Tests whether the file in the current line was rewritten, or is followed by another in its series.
 function has_successor() { return largest[$6] * 10 >= $3 || latest[series_of($6)] >= $4 }
 
-# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files end it.
+# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files or a refill end it.
 function has_lost_bytes(    is_new_loss, i, kept) {
-  if (share_count == 0 || kind == "replicated") return 0
+  if (share_count == 0 || was_refilled()) return 0
   is_new_loss = state != "emptied"
   if (is_new_loss) {
-    if (is_incomplete || data_bytes * 10 >= recorded_data_bytes) return 0
+    if (!has_few_bytes()) return 0
     index_data_files()
   }
   for (i = 1; i <= share_count; ++i) {
@@ -164,7 +170,7 @@ END {
   has_lost_files = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
   print has_lost_files || has_lost_bytes() ? "emptied" : "held"
   printf "count %d %.0f %.0f\n", count, bytes, data_bytes
-  if (!is_incomplete && data_bytes >= min_data_bytes) print_shares()
+  if (data_bytes >= min_data_bytes) print_shares()
   if (visible_count > 0) {
     print_sample(visible_files, visible_count)
   } else {
