@@ -56,8 +56,8 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   docker fake set api label.org.herdc.definition= 'label.org.herdc.check=TCP 2 1000 0 1 api /'
   mkfifo "$FAKE"/port{1,2}
   # Each of the two requests succeeds only while the other one is in progress.
-  stub timeout '[[ $* == */send_request* ]] || { "${@:2}"; return; }
-    { echo >&6 && read -r -t 20 <&5; } 5<>"$FAKE/port$9" 6<>"$FAKE/port$((3 - $9))"'
+  stub perl '[[ $* == *send_request* ]] || { real perl "$@"; return; }
+    { echo >&6 && read -r -t 20 <&5; } 5<>"$FAKE/port$6" 6<>"$FAKE/port$((3 - $6))"'
   probe "${ALL[@]::2}"
   assert_report_has service web '"health":"healthy"'
   assert_report_has service api '"health":"healthy"'

@@ -74,3 +74,13 @@ END
   in_session 'docker fake info DockerRootDir "$FAKE/moved"; echo 2 >"$HERD_ROOT/run/docker.pid"'
   assert_called "sync --file-system -- * $FAKE/moved"
 }
+
+@test "forks share Docker's data directory until dockerd restarts, but no setting that a reload changes" {
+  run_bash docker/client 'share_docker_settings "$FAKE"
+    for pid in 7 7 8; do
+      echo "$pid" >"$dockerd_pid_file"
+      (docker_setting DockerRootDir && docker_setting LiveRestoreEnabled)
+    done
+    rm "$dockerd_pid_file"'
+  assert_equal "$(calls 'docker info *Root*' | wc -l) $(calls 'docker info *Live*' | wc -l)" '2 3'
+}

@@ -55,7 +55,7 @@ link_runtime() {
 create_stub_programs() {
   local name
   mkdir -p "$stub_programs"
-  for name in chown ip iptables{,-restore} ip6tables{,-restore} service systemctl; do
+  for name in chown df ip iptables{,-restore} ip6tables{,-restore} service systemctl; do
     write_stub_program "$stub_programs/$name"
   done
   chmod +x "$stub_programs"/*

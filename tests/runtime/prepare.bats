@@ -15,7 +15,6 @@ default_stubs='
   apt-get() { log_call apt-get "$@"; }
   apt-cache() { [[ $2 != docker-cli ]] && echo "Package: $2"; }
   apt-mark() { log_call apt-mark "$@"; }
-  chronyc() { return 1; }
   dockerd() { :; }
   kill() { log_call kill "$@"; }
 '
@@ -25,6 +24,7 @@ setup() {
   mkdir -p "$GENERATED/machines/ops" "$HERD_ROOT"/{etc/docker,etc/default,run,proc/77,sys/fs/cgroup}
   echo "$default_stubs" >"$FAKE/stubs"
   echo 'chrony ii' >"$FAKE/packages"
+  stub chronyc '[[ -n ${OFFSET-} ]] && echo "System time  : $OFFSET seconds"'
 }
 
 # write_prepare [SETTINGS]
@@ -294,7 +294,7 @@ check_packages() { # PACKAGES CODE MESSAGE CALL
     docker.io hi\nrunc ii | prepare_docker | dockerd was upgraded       | apt-mark hold runc
     ntp rc                | prepare_clock  | add: the package chrony    | apt-get install * chrony
 
-    ntp ii | chronyc() { echo 'System time  : 2.5 seconds'; }; prepare_clock | the clock is off by 2 s |
+    ntp ii | export OFFSET=2.5; prepare_clock                 | the clock is off by 2 s |
     ntp ii | has_jq() { false; }; provide_jq {}                              | add: the package jq     | apt-get * jq
 END
 }

@@ -138,3 +138,28 @@ END
   port=$(serve tcp 'print "HTTP/1.1 200 OK\r\n"; 1 while print "A: b\r\n"')
   check_response '' 1
 }
+
+check_request() { # RESPONSE STATUS OUTPUT
+  printf %b "$1" >"$FAKE/response"
+  run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' \
+    HTTP 127.0.0.1 "$port" 20000 shop.test /up
+  assert_equal "$status $stdout" "$2 ${3-}"
+}
+
+@test "the health check of a service needs a status line with 2xx or 3xx" {
+  port=$(serve tcp 'print `cat $ENV{FAKE}/response`')
+  each_row check_request <<'END'
+    HTTP/1.1 204 No Content\r\n | 0
+    HTTP/1.0 302\n              | 0
+    HTTP/1.1 503 Busy\r\nA: b   | 1 | GET /up returned "HTTP/1.1 503 Busy"
+    SSH-2.0\0 200               | 1 | GET /up returned "SSH-2.0 200"
+END
+  assert_equal "$(head -n 2 "$FAKE/requests")" $'GET /up HTTP/1.1\r\nHost: shop.test\r'
+}
+
+@test "the time limit of that check covers a response that trickles" {
+  port=$(serve tcp '$| = 1; select(undef, undef, undef, 0.1) while print "H"')
+  run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' \
+    HTTP 127.0.0.1 "$port" 500 shop.test /up
+  assert_equal "$status $stdout" '1 no response within 500 ms'
+}

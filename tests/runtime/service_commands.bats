@@ -139,14 +139,14 @@ END
 }
 
 @test "the host sends the requests of an HTTP check" {
-  stub timeout '[[ $* == */send_request* ]] || { "${@:2}"; return; }
+  stub perl '[[ $* == *send_request* ]] || { real perl "$@"; return; }
     echo >>"$FAKE/requests"
     (($(wc -l <"$FAKE/requests") > 2)) || { echo refused; false; }'
   deploy "--restart=always --network=host '--label=org.herdc.check=HTTP 80 500 0 2 example.com /up' web:1"
-  assert_called 'timeout 500e-3 bash * HTTP 10.0.0.1 80 example.com /up'
+  assert_called 'perl * HTTP 10.0.0.1 80 500 example.com /up'
 
   : >"$FAKE/stubs"
-  rm "$FAKE/bin/timeout"
+  rm "$FAKE/bin/perl"
   docker fake set web networks=' bridge' ip=127.0.0.1 'label.org.herdc.check=TCP 1 500 0 2 - /'
   web --status
   assert_status 3

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Replaces the programs that need root, a network or time. Each Bash under test reads this file through BASH_ENV, so a
 # call of a stub costs no process. README.md describes the files in $FAKE.
-if [[ $0 == */bin/docker ]]; then
+if [[ $0 == */bin/docker && $0 != "$FAKE/bin/docker" ]]; then # the fake client, unless a test has replaced it
   return
 fi
 export SCRIPT_PID=${SCRIPT_PID:-$$}
@@ -53,7 +53,7 @@ timeout() {
   while [[ $1 == -* ]]; do
     shift
   done
-  if [[ $* == *'/dev/tcp/'* && $* != *send_request* ]]; then
+  if [[ $* == *'/dev/tcp/'* ]]; then
     is_in_fake_list reachable "${*: -2:1}:${*: -1}"
   else
     "${@:2}"

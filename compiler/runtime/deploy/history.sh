@@ -22,7 +22,19 @@ log_command() (
 )
 
 # print_newest_entries FILE...
-print_newest_entries() { print_files "$@" | tail -n "$kept_log_lines"; }
+print_newest_entries() {
+  local file
+  local -a lines=()
+  for file in "$@"; do
+    if [[ -e $file ]]; then
+      mapfile -O "${#lines[@]}" lines <"$file" || return
+    fi
+  done
+  if ((${#lines[@]} > kept_log_lines)); then
+    lines=("${lines[@]: -kept_log_lines}")
+  fi
+  printf %s "${lines[@]}"
+}
 
 # store_sources DIRECTORY
 store_sources() {

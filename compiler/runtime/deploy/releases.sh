@@ -30,6 +30,7 @@ is_short_of_space() {
 # deliver RELEASE SERVICE...: installs the release and makes it current. The SERVICEs already match it.
 deliver() {
   local release=$releases/$1 name
+  local -a links=() # pairs of a target and its link
   admit "${@:2}"
   if [[ -e $current && -f $work/tree/images/gc.sh ]] && is_short_of_space; then
     bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
@@ -43,13 +44,14 @@ deliver() {
 
   if [[ ! $current -ef $release ]]; then
     if [[ -e $current ]]; then
-      replace_link "$(readlink -- "$current")" "${path_of[previous_release]}"
+      links+=("$(readlink -- "$current")" "${path_of[previous_release]}")
     fi
-    replace_link "$release" "$current"
+    links+=("$release" "$current")
   fi
   for name in "${@:2}"; do
-    replace_link "$release" "${path_of[deployed]/<service>/$name}"
+    links+=("$release" "${path_of[deployed]/<service>/$name}")
   done
+  replace_link "${links[@]}"
   flush_host_files
   remove_unused_releases
 }

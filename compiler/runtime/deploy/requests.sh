@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The server of a session, which loads the runtime once and runs each request in a fork. remote/scripts/session.pl
 # starts it, and describes its input and its output.
-import common/capture common/paths common/project host/facts
+import common/capture common/paths common/project common/this_host docker/client host/facts
 
 readonly session_directory=${generated_directory%/*}
 
@@ -15,8 +15,9 @@ serve_requests() {
   local handler=$1
   trap '' PIPE HUP
   exec {status_fd}>&1
-  if [[ -e $generated_directory/runtime/service.sh ]]; then
-    import service/main job/main
+  share_docker_settings "$session_directory"
+  if [[ -e $generated_directory/runtime/service.sh && -e $generated_directory/runtime/prepare.sh ]]; then
+    import job/main prepare/main service/main
   fi
 
   set +e # a failure must not end the server, and a condition would turn `set -e` off in the requests too
@@ -45,6 +46,7 @@ serve_updates() {
   local handler=$1
   trap 'echo "$request"' EXIT
   set_project "${request_arguments[@]:0:2}"
+  set_host "${request_arguments[2],,}"
   use_generated_directory "${path_of[releases]}/${request_arguments[5]}" || exit
   while is_update_request; do
     refresh_facts --for-update >&2 </dev/null

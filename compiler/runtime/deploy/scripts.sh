@@ -59,8 +59,8 @@ update_service() {
   ((status == 0)) || return "$status"
 
   make_directory "${path_of[former_release]%/*}"
-  replace_link "$deployed" "${path_of[former_release]/<service>/$name}"
-  replace_link "$release" "${path_of[deployed]/<service>/$name}"
+  replace_link "$deployed" "${path_of[former_release]/<service>/$name}" \
+    "$release" "${path_of[deployed]/<service>/$name}"
   sync -- "${path_of[deployed]%/*}"
 }
 
@@ -176,13 +176,14 @@ pull_for_services() {
   local release=$1 name word databases
   local -a scripts=() words
   shift
-  pull_once_each "$release" "$@" || return
+  keep_status pull_once_each "$release" "$@"
+  ((REPLY == 0)) || return "$REPLY"
   for word in "$@"; do
     if [[ $word != -* ]]; then
       scripts+=("$release/core/$word.sh")
     fi
   done
-  databases=$(grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
+  databases=$(exec grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
 
   while (($# > 0)); do
     name=$1 words=()
@@ -220,7 +221,10 @@ pull_once_each() {
     done
 
     if [[ -z $has_references || -n $has_new_image ]]; then
-      run_script "$release" "core/$name.sh" --pull || status=$?
+      keep_status run_script "$release" "core/$name.sh" --pull
+      if ((REPLY != 0)); then
+        status=$REPLY
+      fi
     fi
   done
   return "$status"

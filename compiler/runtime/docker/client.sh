@@ -5,6 +5,7 @@ import common/messages common/paths
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
 engine_pid=''                  # the process of dockerd that they describe, if it is known
+settings_directory=''          # where the forks of a session leave those results for each other
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
@@ -41,6 +42,9 @@ die_without_docker() {
   die "$could_not_run" "Docker is not responding: ${1:-the request timed out; see the log of dockerd}"
 }
 
+# Saves require_docker its call.
+note_docker_response() { docker_has_responded=yes; }
+
 # Exits unless the engine responds.
 require_docker() {
   local output
@@ -63,20 +67,38 @@ wait_for_docker() {
   return 1
 }
 
+# share_docker_settings DIRECTORY: the directory must be private, and last no longer than the session.
+share_docker_settings() { settings_directory=$1; }
+
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
 docker_setting() {
-  local field=$1 value pid=''
+  local field=$1 pid=''
   read -r pid 2>/dev/null <"$dockerd_pid_file" || true
   if [[ $pid != "$engine_pid" ]]; then # a restart may have changed any setting
     docker_settings=()
     engine_pid=$pid
   fi
   if [[ -z ${docker_settings[$field]+known} ]]; then
-    value=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
-    docker_settings[$field]=$value
+    read_docker_setting "$field" || return
+    docker_settings[$field]=$REPLY
   fi
   REPLY=${docker_settings[$field]}
+}
+
+# read_docker_setting FIELD: does the same without the table. Forks share the fields that only a restart can change.
+read_docker_setting() {
+  local field=$1 file=''
+  if [[ -n $settings_directory && -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
+    file=$settings_directory/docker.$engine_pid.$field
+  fi
+  if [[ -s $file ]] && IFS= read -r REPLY <"$file"; then
+    return 0
+  fi
+  REPLY=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
+  if [[ -n $file ]]; then
+    echo "$REPLY" 2>/dev/null >"$file" || true
+  fi
 }
 
 # url_decode TEXT: undoes `urlquery`, and returns the result in REPLY. The templates of this folder pass all free text

@@ -16,15 +16,16 @@ declare -gA image_details=()
 inspect_images() {
   local template details field value id='' status=0
   template=${runtime_files['docker/image.template']}
-  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
+  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>&1 </dev/null) || status=$?
   if ((status == 124)); then
     die_without_docker
+  elif [[ $details == *'No such image: '* ]]; then
+    note_docker_response
   fi
   ((status == 0)) || return 1
 
   while read -r field value; do
     case $field in
-      '') ;;
       id) # Docker prints the images in the order of the arguments.
         id=$value
         image_named[$1]=$id
@@ -33,7 +34,7 @@ inspect_images() {
         ;;
       env) url_decode "$value" && image_details[$id.env.${REPLY%%=*}]=${REPLY#*=} ;;
       label) url_decode "${value#*,}" && image_details[$id.label.${value%%,*}]=$REPLY ;;
-      *) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
+      digests | has_check | size | user | volumes) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
     esac
   done <<<"$details"
 }

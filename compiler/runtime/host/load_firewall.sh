@@ -147,9 +147,9 @@ load_tables() {
   done
 }
 
+# list_tables MANGLE: the argument is the listing of iptables/mangle.
 list_tables() {
-  local table mangle
-  mangle=$(list_table iptables/mangle)
+  local mangle=$1 table
   [[ $mangle =~ $table_chains ]] || return 0
   if [[ $mangle == *HERD-ISO* ]]; then
     grep -H . "$bridge_settings"/bridge-nf-call-{iptables,ip6tables}
@@ -166,17 +166,21 @@ list_tables() {
 # Prints the loaded rules, the jumps that lead to them, and each earlier rule that may keep a packet from them.
 list_chains() {
   local program
+  local -A mangle=()
   for program in iptables ip6tables; do
-    "$program" --wait -t mangle -S 2>/dev/null | awk -v program="$program" '
+    mangle[$program]=$(exec "$program" --wait -t mangle -S 2>/dev/null)
+    [[ ${mangle[$program]} == *'-A '* ]] || continue
+    awk -v program="$program" '
       { gsub(/"([^"\\]|\\.)*"/, "") } # comments
       $1 != "-A" { next }
       $0 == "-A " $2 " -j HERD-" $2 { is_reached[$2]; print program, $0; next }
       $2 ~ /^HERD-/ { print program, $0 }
       $2 !~ /^(INPUT|FORWARD)$/ || $2 in is_reached { next }
-      / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
+      / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }' \
+      <<<"${mangle[$program]}"
   done
   iptables --wait -t filter -S 2>/dev/null | grep -E '^-A (HERD-LOCAL |INPUT -j HERD-LOCAL$)'
-  list_tables
+  list_tables "${mangle[iptables]}"
   return 0
 }
 

@@ -17,11 +17,25 @@ own_names() {
 # with_host_names TEXT: prints TEXT, followed by the host's own names.
 with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(<"$system_hosts_file")"; }
 
+# is_names_copy_unchanged SERVICE: tests whether the mounted copy equals the file. Reads at most one character more.
+is_names_copy_unchanged() {
+  local file=${path_of[names]/<service>/$1} copy=${path_of[mounted_names]/<service>/$1} original present
+  [[ -r $file && -r $copy ]] || return 1
+  IFS= read -r -d '' original <"$file" || true
+  if IFS= read -r -d '' -n "$((${#original} + 1))" present <"$copy"; then
+    return 1 # it has a NUL byte, or is longer
+  fi
+  [[ $present == "$original" ]]
+}
+
 # is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
 is_names_copy_intact() {
   local sizes
   local file=${path_of[names]/<service>/$1}
   [[ -e $file ]] || return 1
+  if is_names_copy_unchanged "$1"; then
+    return 0
+  fi
   sizes=$(exec stat --format=%s -- "$file" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) || return 1
   ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
 }

@@ -2,13 +2,21 @@
 # The deployment's Docker networks on this host. The cluster's network is herd-NAME, and a further one is
 # herd-NAME_own_NETWORK or herd-NAME_internal_NETWORK, because Docker cannot change whether a network is internal. NAME
 # is the deployment's first name on this host.
-import docker/client docker/networks host/firewall host/ownership
+import common/files docker/client docker/networks host/firewall host/ownership
 
 # network_rules NETWORK: returns its firewall rule in REPLY. Before version 28, Docker forwards packets that a neighbor
 # routes directly to the address of a container.
 network_rules() {
   bridge_of "${1#herd-}"
   REPLY="4 -A HERD-FORWARD -o $REPLY ! -i $REPLY -m conntrack ! --ctstate DNAT -j DROP"
+}
+
+# is_network_ready NETWORK: tests whether the facts of a session show that create_network has nothing to do.
+is_network_ready() {
+  local network=$1
+  is_firewall_verified && firewall_is_active || return 1
+  network_rules "$network"
+  has_contents "$firewall_directory/${network#herd-}.rules" "$REPLY" && network_id_of "$network"
 }
 
 # create_network NETWORK: loads the rule of a network, and creates it if it is missing. Needs the network lock.

@@ -69,7 +69,7 @@ log_time_of() {
 # this host, once they have expired.
 delete_old_logs() {
   local directory path
-  local -a logs=("$1"/*)
+  local -a logs=("$1"/*) orphans=()
   if ((${#logs[@]} > max_logs)); then
     rm -f -- "${logs[@]:0:${#logs[@]}-max_logs}"
   fi
@@ -77,7 +77,10 @@ delete_old_logs() {
   for directory in "$kept_logs_root"/*/*; do
     path=${directory#"$kept_logs_root"/}
     if [[ -d $directory ]] && ! has_claim "${path%/*}" "${path#*/}"; then
-      find "$directory" -maxdepth 0 -mtime "+$((orphaned_log_days - 1))" -exec rm -rf -- {} +
+      orphans+=("$directory")
     fi
   done
+  if ((${#orphans[@]} > 0)); then
+    find "${orphans[@]}" -maxdepth 0 -mtime "+$((orphaned_log_days - 1))" -exec rm -rf -- {} +
+  fi
 }

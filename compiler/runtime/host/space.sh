@@ -13,7 +13,7 @@ declare -gA space=()
 # for any other error.
 measure_space() {
   local answer bytes free_bytes inodes free_inodes
-  answer=$(timeout --kill-after=1 "$disk_seconds" df --block-size=1 --output=used,avail,iused,iavail -- "$1" \
+  answer=$(exec timeout --kill-after=1 "$disk_seconds" df --block-size=1 --output=used,avail,iused,iavail -- "$1" \
     2>/dev/null) || return "$(($? == 1 ? 1 : over_limit))"
   answer=${answer##*$'\n'}
   read -r bytes free_bytes inodes free_inodes <<<"${answer//-/0}"

@@ -106,7 +106,9 @@ decide_to_run() {
 # Tests whether the job is a guard that has changed, or that has to claim or to initialize a volume.
 is_guard_due() {
   is_guard || return 1
-  [[ $job_action != keep ]] || find_guard_argument
+  if [[ $job_action == keep ]]; then
+    find_guard_argument
+  fi
 }
 
 # Tests whether a run of the present definition has started, and has no recorded result yet.

@@ -58,7 +58,7 @@ inspect_run() {
 is_job_container() {
   local id=$1
   [[ -n ${container[$id.label.org.herdc.job]-} ]] || return 1
-  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] || own_label "$id" job
+  has_desired_definition "$id" || own_label "$id" job
 }
 
 # read_ended_run ID: sets `last_run` from a container that has exited.

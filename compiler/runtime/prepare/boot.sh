@@ -29,14 +29,15 @@ prepare_boot() {
 # prepare_names_unit GROUP
 prepare_names_unit() {
   local unit=herd-$first_name.names.service
-  install_unit "$unit" "$(print_names_unit "$1")" || true
+  names_unit_text "$1"
+  install_unit "$unit" "$REPLY" || true
   enable_unit "$unit"
 }
 
-# print_names_unit GROUP: cloud-init and the agents of providers may write /etc/hosts from a template at each boot,
-# before the network counts as online. The firewall reads the file when Docker or an agent starts.
-print_names_unit() {
-  cat <<END
+# names_unit_text GROUP: returns it in REPLY. cloud-init and the agents of providers may write /etc/hosts from a
+# template at each boot, before the network counts as online. The firewall reads it when Docker or an agent starts.
+names_unit_text() {
+  read_text <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
 Description=Hosts of cluster $cluster in /etc/hosts
@@ -56,7 +57,8 @@ END
 # prepare_watcher GROUP BOOT_UNIT: also starts the unit, because at shutdown systemd runs ExecStop only for active ones.
 prepare_watcher() {
   local unit=herd-$first_name.watcher.service is_new=''
-  if install_unit "$unit" "$(print_watcher_unit "$@")"; then
+  watcher_unit_text "$@"
+  if install_unit "$unit" "$REPLY"; then
     is_new=yes
   fi
   enable_unit "$unit"
@@ -67,11 +69,12 @@ prepare_watcher() {
   fi
 }
 
-# print_watcher_unit GROUP BOOT_UNIT: systemd stops units in reverse order, so the boot unit has ended before this one
-# stops, and Docker and the network are still there. It does not require Docker, whose restart would then restart it.
-print_watcher_unit() {
+# watcher_unit_text GROUP BOOT_UNIT: returns it in REPLY. systemd stops units in reverse order, so the boot unit has
+# ended before this one stops, and Docker and the network are still there. It does not require Docker, whose restart
+# would then restart it.
+watcher_unit_text() {
   local script=${path_of[tree]}/core/$1-up.sh
-  cat <<END
+  read_text <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
 Description=Containers of cluster $cluster: late disks and the shutdown

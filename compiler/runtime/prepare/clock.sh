@@ -26,7 +26,7 @@ has_ntp_client() {
 report_clock_skew() {
   local tracking seconds
   command -v chronyc >/dev/null || return 0
-  tracking=$(chronyc -n tracking 2>/dev/null) || return 0
+  tracking=$(exec chronyc -n tracking 2>/dev/null) || return 0
   [[ $tracking =~ System\ time\ *:\ *([0-9]+)\. ]] || return 0
 
   seconds=${BASH_REMATCH[1]}

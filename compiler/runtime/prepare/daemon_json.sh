@@ -56,7 +56,7 @@ read_daemon_settings() {
   local text=$1 program=${runtime_files['prepare/read_settings.jq']} members name value
   daemon_settings=()
   [[ $text != '{}' ]] || return 0
-  members=$(jq --slurp --raw-output "$program" <<<"$text" 2>/dev/null) || return 1
+  members=$(exec jq --slurp --raw-output "$program" <<<"$text" 2>/dev/null) || return 1
   while read -r name value; do
     [[ -n $value ]] || continue
     daemon_settings[$name]=$value

@@ -32,7 +32,7 @@ is_flag_of_dockerd() {
 runs_replaced_dockerd() { pid_of_dockerd && [[ $(readlink -- "$system_root/proc/$REPLY/exe") == *' (deleted)' ]]; }
 
 # runs_with_live_restore true|false: tests the setting that is in effect. A reload changes it, so it is not cached.
-runs_with_live_restore() { [[ $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == "$1" ]]; }
+runs_with_live_restore() { [[ $(exec docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == "$1" ]]; }
 
 # is_valid_for_dockerd FILE: validates a configuration file, if dockerd can. That requires Docker 23 or later.
 is_valid_for_dockerd() {

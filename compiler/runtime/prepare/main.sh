@@ -139,17 +139,17 @@ report_preparation() {
   local action=keep status=$converged
   if ((${#setup_changes[@]} > 0)); then
     action=update
-  elif ((${#manual_steps[@]} == 0)); then
+  elif ((${#setup_steps[@]} == 0)); then
     log keep
   fi
-  if [[ ${#manual_steps[@]} != 0 && -z $is_dry_preparation ]]; then
+  if [[ ${#setup_steps[@]} != 0 && -z $is_dry_preparation ]]; then
     status=$waiting
     report_string waiting "a manual step is required"
   fi
 
   report_string action "$action"
   report_list changes "${setup_changes[@]}"
-  report_list notes "${manual_steps[@]}"
+  report_list notes "${setup_steps[@]}"
   print_report setup "$group"
   return "$status"
 }

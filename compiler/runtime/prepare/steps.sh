@@ -5,7 +5,7 @@ import common/messages
 
 is_dry_preparation=''
 setup_changes=() # for the report
-manual_steps=()
+setup_steps=()   # the manual ones
 
 begin_dry_preparation() { is_dry_preparation=yes; }
 
@@ -20,5 +20,5 @@ begin_change() {
 # manual_step WORD...: reports something that the operator has to do. The script continues, and exits with status 3.
 manual_step() {
   log "manual step: $*"
-  manual_steps+=("$*")
+  setup_steps+=("$*")
 }

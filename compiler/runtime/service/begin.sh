@@ -7,13 +7,13 @@ import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
-  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
-    refresh_facts
-  fi
   find_host
   set_log_prefix "$host $service"
   require_docker_client
   require_ownership "$service"
+  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
+    refresh_facts
+  fi
 }
 
 # load_desired_state [ARG...]: loads the definition, with further arguments, and everything that it refers to. The mode
@@ -57,7 +57,7 @@ forget_unreliable_details() {
   local id outdated=''
   if [[ -z $job && ${#id_of[@]} == 1 ]] && exists "$service" && is_managed "${id_of[$service]}"; then
     id=${id_of[$service]}
-    if [[ ${container[$id.label.org.herdc.digest]-} != "$desired_digest" ]]; then
+    if ! has_desired_definition "$id"; then
       outdated=$id
     fi
   fi

@@ -50,6 +50,7 @@ bookkeeping_labels() {
   if ((${#description} >= 100000)); then
     description='' # it would exceed the limit for one argument, so changes are detected but not listed
   fi
+  find_desired_digest
   label_flags=(
     "--label=org.herdc.cluster=$deployment"
     "--label=org.herdc.service=$service"

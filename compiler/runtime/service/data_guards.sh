@@ -148,7 +148,7 @@ find_unmounted_data() {
 find_replaced_container() {
   if exists "$service"; then
     inspect_role "$service"
-    is_managed "$REPLY" && [[ ${container[$REPLY.label.org.herdc.digest]-} != "$desired_digest" ]] || return 1
+    is_managed "$REPLY" && ! has_desired_definition "$REPLY" || return 1
     exists "$service.prev" || return 0
   fi
   exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first

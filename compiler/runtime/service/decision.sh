@@ -51,7 +51,7 @@ decide() {
 # needs_no_replacement ID: tests whether an inspected container has the desired definition, or can get it in place.
 needs_no_replacement() {
   local id=$1
-  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
+  has_desired_definition "$id" &&
     has_secret_values "$id" &&
     has_identity "$id" &&
     ! find_unguarded_path "$id" &&

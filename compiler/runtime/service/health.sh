@@ -74,12 +74,12 @@ send_requests() {
     if ((attempt > 1)); then
       sleep 1
     fi
-    if check_output=$(exec timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
-      service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
+    if check_output=$(LC_ALL=C exec perl -e "${runtime_files['service/send_request.pl']}" -- \
+      "$protocol" "$ip" "$port" "$timeout" "$name" "$path" 2>&1); then
       return 0
     fi
   done
-  check_output="$protocol check of $ip:$port: ${check_output:-no response within $timeout ms}"
+  check_output="$protocol check of $ip:$port: $check_output"
   return 1
 }
 

@@ -58,8 +58,7 @@ write_names_file() {
 
 # Tests whether a container has changed its /etc/hosts.
 has_added_names() {
-  local file=${path_of[names]/<service>/$service} copy=${path_of[mounted_names]/<service>/$service}
-  [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$copy"
+  [[ -n $has_names_file && -f ${path_of[names]/<service>/$service} ]] && ! is_names_copy_unchanged "$service"
 }
 
 # Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.

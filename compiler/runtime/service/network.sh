@@ -52,8 +52,18 @@ admit_own_containers() {
 }
 
 print_service_rules() {
-  restrictions
+  if has_restrictions; then
+    restrictions
+  fi
   admit_own_containers "${flags[@]}"
+}
+
+# Returns the service's rules in REPLY. One with only private ports has none, and needs no subshell.
+find_service_rules() {
+  REPLY=''
+  if has_restrictions || [[ ${#host_network_ports[@]} != 0 || " ${flags[*]}" == *' --publish='* ]]; then
+    REPLY=$(print_service_rules)
+  fi
 }
 
 # --- Before and after a start ---
@@ -74,12 +84,15 @@ prepare_network() {
   [[ -z $is_network_prepared ]] || return 0
   require_external_networks
   for i in "${!networks[@]}"; do
-    [[ ${networks[i]} != external:* ]] || continue
+    if [[ ${networks[i]} == external:* ]] || is_network_ready "${joined_networks[i]}"; then
+      continue
+    fi
     with_network_lock create_network "${joined_networks[i]}" ||
       die "$could_not_run" "failed to set up network ${joined_networks[i]}"
   done
 
-  rules=$(print_service_rules)
+  find_service_rules
+  rules=$REPLY
   rules_file_of "$service"
   if [[ -n $rules || -e $REPLY ]]; then
     with_network_lock set_rules "$first_name.$service" "$rules" ||
@@ -175,7 +188,8 @@ find_client_change() {
 # Adds to `changes` the differences between the desired firewall rules and those on this host.
 find_firewall_drift() {
   local rules
-  rules=$(print_service_rules)
+  find_service_rules
+  rules=$REPLY
   rules_file_of "$service"
   if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
     find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"

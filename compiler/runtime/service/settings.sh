@@ -80,8 +80,8 @@ definition() { :; }
 # Calls `directory` or `named_volume` for each volume; see volumes.sh.
 directories() { :; }
 
-# Calls `restrict` for each port with `allow_from`; see network.sh.
-restrictions() { :; }
+# A script that has ports with `allow_from` defines `restrictions`, which calls `restrict` for each; see network.sh.
+has_restrictions() { declare -F restrictions >/dev/null; }
 
 drift_check=() # its timeout in seconds, and then its command
 

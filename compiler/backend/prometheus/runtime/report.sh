@@ -2,8 +2,8 @@
 # machines/GROUP/report.sh, which publishes the report of `herdc status` about this host as metrics.
 import common/entries common/messages common/paths common/project common/this_host docker/containers
 
-# The probe takes seconds of CPU time, so a report without a failure stands for this many further runs, unless the host
-# changes. The times in stdlib/prometheus/prometheus.herd allow for that.
+# The probe takes seconds of CPU time, so a report without a failure is reused by this many further runs, unless the
+# host changes. The times in stdlib/prometheus/prometheus.herd allow for that.
 readonly max_reuses=3
 
 # Set by the script.

@@ -411,6 +411,12 @@ has_contents() {
   fi
 }
 
+# Returns the standard input without its final newline in REPLY. It must have no NUL byte.
+read_text() {
+  IFS= read -r -d '' REPLY || true
+  REPLY=${REPLY%$'\n'}
+}
+
 # replace_file FILE MODE COMMAND...: replaces a file with the output of a command, so that a failure or a power failure
 # leaves either the old or the new contents. Creates a missing directory. The command runs in a subshell. Until the new
 # file has its mode, only its owner can open it.
@@ -466,11 +472,12 @@ overwrite() {
 # rename_entry FROM TO: works like `mv -T` on one file system. Rust's mv takes a link to a directory for that directory.
 rename_entry() { perl -e 'rename $ARGV[0], $ARGV[1] or die "cannot replace $ARGV[1]: $!\n"' -- "$1" "$2"; }
 
-# replace_link TARGET LINK: creates or changes a symbolic link atomically.
+# replace_link [TARGET LINK]...: creates or changes symbolic links, each one atomically. Stops at the first failure.
 replace_link() {
-  perl -e 'my ($target, $link) = @ARGV;
+  perl -e 'while (my ($target, $link) = splice @ARGV, 0, 2) {
     unlink "$link.herd-new";
-    symlink($target, "$link.herd-new") && rename("$link.herd-new", $link) or die "cannot replace $link: $!\n"' -- "$@"
+    symlink($target, "$link.herd-new") && rename("$link.herd-new", $link) or die "cannot replace $link: $!\n";
+  }' -- "$@"
 }
 
 # print_files FILE...: prints those of the files that exist.
@@ -526,7 +533,7 @@ add_runtime_file common/layout.txt <<'END_OF_RUNTIME_FILE'
 # To add a file, add the row NAME LIFETIME PATH DESCRIPTION, use ${path_of[NAME]}, and update that page with
 # `HERDC_UPDATE=1 tests/architecture/host_files.py`. In a PATH:
 #
-#   <deployment>, <service>   stand for those names, and any other <word> for a name that the file's module chooses
+#   <deployment>, <service>   are those names, and any other <word> is a name that the file's module chooses
 #   {a,b} at the end          lists files that belong together; `path_of` has only the part before it
 #   / at the end              includes everything in the directory; otherwise, its contents need rows of their own
 #

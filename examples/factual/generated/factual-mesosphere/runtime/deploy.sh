@@ -785,7 +785,19 @@ log_command() (
 )
 
 # print_newest_entries FILE...
-print_newest_entries() { print_files "$@" | tail -n "$kept_log_lines"; }
+print_newest_entries() {
+  local file
+  local -a lines=()
+  for file in "$@"; do
+    if [[ -e $file ]]; then
+      mapfile -O "${#lines[@]}" lines <"$file" || return
+    fi
+  done
+  if ((${#lines[@]} > kept_log_lines)); then
+    lines=("${lines[@]: -kept_log_lines}")
+  fi
+  printf %s "${lines[@]}"
+}
 
 # store_sources DIRECTORY
 store_sources() {
@@ -2210,6 +2222,7 @@ is_short_of_space() {
 # deliver RELEASE SERVICE...: installs the release and makes it current. The SERVICEs already match it.
 deliver() {
   local release=$releases/$1 name
+  local -a links=() # pairs of a target and its link
   admit "${@:2}"
   if [[ -e $current && -f $work/tree/images/gc.sh ]] && is_short_of_space; then
     bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
@@ -2223,13 +2236,14 @@ deliver() {
 
   if [[ ! $current -ef $release ]]; then
     if [[ -e $current ]]; then
-      replace_link "$(readlink -- "$current")" "${path_of[previous_release]}"
+      links+=("$(readlink -- "$current")" "${path_of[previous_release]}")
     fi
-    replace_link "$release" "$current"
+    links+=("$release" "$current")
   fi
   for name in "${@:2}"; do
-    replace_link "$release" "${path_of[deployed]/<service>/$name}"
+    links+=("$release" "${path_of[deployed]/<service>/$name}")
   done
+  replace_link "${links[@]}"
   flush_host_files
   remove_unused_releases
 }
@@ -2272,7 +2286,7 @@ add_runtime_file deploy/requests.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The server of a session, which loads the runtime once and runs each request in a fork. remote/scripts/session.pl
 # starts it, and describes its input and its output.
-import common/capture common/paths common/project host/facts
+import common/capture common/paths common/project common/this_host docker/client host/facts
 
 readonly session_directory=${generated_directory%/*}
 
@@ -2286,8 +2300,9 @@ serve_requests() {
   local handler=$1
   trap '' PIPE HUP
   exec {status_fd}>&1
-  if [[ -e $generated_directory/runtime/service.sh ]]; then
-    import service/main job/main
+  share_docker_settings "$session_directory"
+  if [[ -e $generated_directory/runtime/service.sh && -e $generated_directory/runtime/prepare.sh ]]; then
+    import job/main prepare/main service/main
   fi
 
   set +e # a failure must not end the server, and a condition would turn `set -e` off in the requests too
@@ -2316,6 +2331,7 @@ serve_updates() {
   local handler=$1
   trap 'echo "$request"' EXIT
   set_project "${request_arguments[@]:0:2}"
+  set_host "${request_arguments[2],,}"
   use_generated_directory "${path_of[releases]}/${request_arguments[5]}" || exit
   while is_update_request; do
     refresh_facts --for-update >&2 </dev/null
@@ -2462,8 +2478,8 @@ update_service() {
   ((status == 0)) || return "$status"
 
   make_directory "${path_of[former_release]%/*}"
-  replace_link "$deployed" "${path_of[former_release]/<service>/$name}"
-  replace_link "$release" "${path_of[deployed]/<service>/$name}"
+  replace_link "$deployed" "${path_of[former_release]/<service>/$name}" \
+    "$release" "${path_of[deployed]/<service>/$name}"
   sync -- "${path_of[deployed]%/*}"
 }
 
@@ -2579,13 +2595,14 @@ pull_for_services() {
   local release=$1 name word databases
   local -a scripts=() words
   shift
-  pull_once_each "$release" "$@" || return
+  keep_status pull_once_each "$release" "$@"
+  ((REPLY == 0)) || return "$REPLY"
   for word in "$@"; do
     if [[ $word != -* ]]; then
       scripts+=("$release/core/$word.sh")
     fi
   done
-  databases=$(grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
+  databases=$(exec grep --files-with-matches '^data_versions+=' -- "${scripts[@]}" </dev/null) || (($? == 1)) || return
 
   while (($# > 0)); do
     name=$1 words=()
@@ -2623,7 +2640,10 @@ pull_once_each() {
     done
 
     if [[ -z $has_references || -n $has_new_image ]]; then
-      run_script "$release" "core/$name.sh" --pull || status=$?
+      keep_status run_script "$release" "core/$name.sh" --pull
+      if ((REPLY != 0)); then
+        status=$REPLY
+      fi
     fi
   done
   return "$status"

@@ -278,6 +278,7 @@ import common/messages common/paths
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
 engine_pid=''                  # the process of dockerd that they describe, if it is known
+settings_directory=''          # where the forks of a session leave those results for each other
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
@@ -314,6 +315,9 @@ die_without_docker() {
   die "$could_not_run" "Docker is not responding: ${1:-the request timed out; see the log of dockerd}"
 }
 
+# Saves require_docker its call.
+note_docker_response() { docker_has_responded=yes; }
+
 # Exits unless the engine responds.
 require_docker() {
   local output
@@ -336,20 +340,38 @@ wait_for_docker() {
   return 1
 }
 
+# share_docker_settings DIRECTORY: the directory must be private, and last no longer than the session.
+share_docker_settings() { settings_directory=$1; }
+
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
 docker_setting() {
-  local field=$1 value pid=''
+  local field=$1 pid=''
   read -r pid 2>/dev/null <"$dockerd_pid_file" || true
   if [[ $pid != "$engine_pid" ]]; then # a restart may have changed any setting
     docker_settings=()
     engine_pid=$pid
   fi
   if [[ -z ${docker_settings[$field]+known} ]]; then
-    value=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
-    docker_settings[$field]=$value
+    read_docker_setting "$field" || return
+    docker_settings[$field]=$REPLY
   fi
   REPLY=${docker_settings[$field]}
+}
+
+# read_docker_setting FIELD: does the same without the table. Forks share the fields that only a restart can change.
+read_docker_setting() {
+  local field=$1 file=''
+  if [[ -n $settings_directory && -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
+    file=$settings_directory/docker.$engine_pid.$field
+  fi
+  if [[ -s $file ]] && IFS= read -r REPLY <"$file"; then
+    return 0
+  fi
+  REPLY=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
+  if [[ -n $file ]]; then
+    echo "$REPLY" 2>/dev/null >"$file" || true
+  fi
 }
 
 # url_decode TEXT: undoes `urlquery`, and returns the result in REPLY. The templates of this folder pass all free text
@@ -1041,15 +1063,16 @@ declare -gA image_details=()
 inspect_images() {
   local template details field value id='' status=0
   template=${runtime_files['docker/image.template']}
-  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
+  details=$(exec timeout 60 docker image inspect --format "$template" "$@" 2>&1 </dev/null) || status=$?
   if ((status == 124)); then
     die_without_docker
+  elif [[ $details == *'No such image: '* ]]; then
+    note_docker_response
   fi
   ((status == 0)) || return 1
 
   while read -r field value; do
     case $field in
-      '') ;;
       id) # Docker prints the images in the order of the arguments.
         id=$value
         image_named[$1]=$id
@@ -1058,7 +1081,7 @@ inspect_images() {
         ;;
       env) url_decode "$value" && image_details[$id.env.${REPLY%%=*}]=${REPLY#*=} ;;
       label) url_decode "${value#*,}" && image_details[$id.label.${value%%,*}]=$REPLY ;;
-      *) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
+      digests | has_check | size | user | volumes) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
     esac
   done <<<"$details"
 }

@@ -167,7 +167,7 @@ add_runtime_file host/compare_contents.awk <<'END_OF_RUNTIME_FILE'
 BEGIN {
   max_samples = 256
   byte_samples = 64
-  min_data_bytes = 1048576 # below that, a single file with settings can outweigh all others
+  min_data_bytes = 65536 # below that, a single file with settings can outweigh all others
 }
 
 # Names a file independently of its inode, so that a copy or a restore of it counts too.
@@ -255,11 +255,17 @@ function count_rewritten(    i, rewritten) {
   return rewritten
 }
 
+# Tests whether at most a tenth of the recorded bytes remain. Only a complete listing can show that.
+function has_few_bytes() { return share_count > 0 && !is_incomplete && data_bytes * 10 < recorded_data_bytes }
+
+# Tests whether other instances have filled the volume again. If all have started from scratch, the bytes are missing.
+function was_refilled() { return kind == "replicated" && !has_few_bytes() }
+
 # Tests for the turnover of a database that compacts its files. One that starts from scratch has the same names and as
 # many files as before, but its directories are new too.
 function was_replaced_in_operation() {
   if (count * 2 <= recorded_count) return 0
-  if (kind == "replicated") return 1 # the other instances have filled it again
+  if (was_refilled()) return 1
   if (state == "emptied") return 0
   # A compaction can also shrink the data that much, but then rewrites an index, as Valkey does.
   if (bytes * 10 < recorded_bytes && count_rewritten() == 0) return 0
@@ -288,12 +294,12 @@ function index_data_files(    i, is_recorded, series) {
 # Tests whether the file in the current line was rewritten, or is followed by another in its series.
 function has_successor() { return largest[$6] * 10 >= $3 || latest[series_of($6)] >= $4 }
 
-# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files end it.
+# Tests whether nearly all bytes are gone, with their files. After such a loss, only those files or a refill end it.
 function has_lost_bytes(    is_new_loss, i, kept) {
-  if (share_count == 0 || kind == "replicated") return 0
+  if (share_count == 0 || was_refilled()) return 0
   is_new_loss = state != "emptied"
   if (is_new_loss) {
-    if (is_incomplete || data_bytes * 10 >= recorded_data_bytes) return 0
+    if (!has_few_bytes()) return 0
     index_data_files()
   }
   for (i = 1; i <= share_count; ++i) {
@@ -324,7 +330,7 @@ END {
   has_lost_files = samples > 0 && is_nearly_none(count_remaining()) && !was_replaced_in_operation()
   print has_lost_files || has_lost_bytes() ? "emptied" : "held"
   printf "count %d %.0f %.0f\n", count, bytes, data_bytes
-  if (!is_incomplete && data_bytes >= min_data_bytes) print_shares()
+  if (data_bytes >= min_data_bytes) print_shares()
   if (visible_count > 0) {
     print_sample(visible_files, visible_count)
   } else {
@@ -1629,9 +1635,9 @@ load_tables() {
   done
 }
 
+# list_tables MANGLE: the argument is the listing of iptables/mangle.
 list_tables() {
-  local table mangle
-  mangle=$(list_table iptables/mangle)
+  local mangle=$1 table
   [[ $mangle =~ $table_chains ]] || return 0
   if [[ $mangle == *HERD-ISO* ]]; then
     grep -H . "$bridge_settings"/bridge-nf-call-{iptables,ip6tables}
@@ -1648,17 +1654,21 @@ list_tables() {
 # Prints the loaded rules, the jumps that lead to them, and each earlier rule that may keep a packet from them.
 list_chains() {
   local program
+  local -A mangle=()
   for program in iptables ip6tables; do
-    "$program" --wait -t mangle -S 2>/dev/null | awk -v program="$program" '
+    mangle[$program]=$(exec "$program" --wait -t mangle -S 2>/dev/null)
+    [[ ${mangle[$program]} == *'-A '* ]] || continue
+    awk -v program="$program" '
       { gsub(/"([^"\\]|\\.)*"/, "") } # comments
       $1 != "-A" { next }
       $0 == "-A " $2 " -j HERD-" $2 { is_reached[$2]; print program, $0; next }
       $2 ~ /^HERD-/ { print program, $0 }
       $2 !~ /^(INPUT|FORWARD)$/ || $2 in is_reached { next }
-      / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
+      / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }' \
+      <<<"${mangle[$program]}"
   done
   iptables --wait -t filter -S 2>/dev/null | grep -E '^-A (HERD-LOCAL |INPUT -j HERD-LOCAL$)'
-  list_tables
+  list_tables "${mangle[iptables]}"
   return 0
 }
 
@@ -1857,11 +1867,25 @@ own_names() {
 # with_host_names TEXT: prints TEXT, followed by the host's own names.
 with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(<"$system_hosts_file")"; }
 
+# is_names_copy_unchanged SERVICE: tests whether the mounted copy equals the file. Reads at most one character more.
+is_names_copy_unchanged() {
+  local file=${path_of[names]/<service>/$1} copy=${path_of[mounted_names]/<service>/$1} original present
+  [[ -r $file && -r $copy ]] || return 1
+  IFS= read -r -d '' original <"$file" || true
+  if IFS= read -r -d '' -n "$((${#original} + 1))" present <"$copy"; then
+    return 1 # it has a NUL byte, or is longer
+  fi
+  [[ $present == "$original" ]]
+}
+
 # is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
 is_names_copy_intact() {
   local sizes
   local file=${path_of[names]/<service>/$1}
   [[ -e $file ]] || return 1
+  if is_names_copy_unchanged "$1"; then
+    return 0
+  fi
   sizes=$(exec stat --format=%s -- "$file" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) || return 1
   ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
 }
@@ -1904,13 +1928,21 @@ add_runtime_file host/networks.sh <<'END_OF_RUNTIME_FILE'
 # The deployment's Docker networks on this host. The cluster's network is herd-NAME, and a further one is
 # herd-NAME_own_NETWORK or herd-NAME_internal_NETWORK, because Docker cannot change whether a network is internal. NAME
 # is the deployment's first name on this host.
-import docker/client docker/networks host/firewall host/ownership
+import common/files docker/client docker/networks host/firewall host/ownership
 
 # network_rules NETWORK: returns its firewall rule in REPLY. Before version 28, Docker forwards packets that a neighbor
 # routes directly to the address of a container.
 network_rules() {
   bridge_of "${1#herd-}"
   REPLY="4 -A HERD-FORWARD -o $REPLY ! -i $REPLY -m conntrack ! --ctstate DNAT -j DROP"
+}
+
+# is_network_ready NETWORK: tests whether the facts of a session show that create_network has nothing to do.
+is_network_ready() {
+  local network=$1
+  is_firewall_verified && firewall_is_active || return 1
+  network_rules "$network"
+  has_contents "$firewall_directory/${network#herd-}.rules" "$REPLY" && network_id_of "$network"
 }
 
 # create_network NETWORK: loads the rule of a network, and creates it if it is missing. Needs the network lock.
@@ -2208,7 +2240,7 @@ log_time_of() {
 # this host, once they have expired.
 delete_old_logs() {
   local directory path
-  local -a logs=("$1"/*)
+  local -a logs=("$1"/*) orphans=()
   if ((${#logs[@]} > max_logs)); then
     rm -f -- "${logs[@]:0:${#logs[@]}-max_logs}"
   fi
@@ -2216,9 +2248,12 @@ delete_old_logs() {
   for directory in "$kept_logs_root"/*/*; do
     path=${directory#"$kept_logs_root"/}
     if [[ -d $directory ]] && ! has_claim "${path%/*}" "${path#*/}"; then
-      find "$directory" -maxdepth 0 -mtime "+$((orphaned_log_days - 1))" -exec rm -rf -- {} +
+      orphans+=("$directory")
     fi
   done
+  if ((${#orphans[@]} > 0)); then
+    find "${orphans[@]}" -maxdepth 0 -mtime "+$((orphaned_log_days - 1))" -exec rm -rf -- {} +
+  fi
 }
 END_OF_RUNTIME_FILE
 
@@ -2239,7 +2274,7 @@ declare -gA space=()
 # for any other error.
 measure_space() {
   local answer bytes free_bytes inodes free_inodes
-  answer=$(timeout --kill-after=1 "$disk_seconds" df --block-size=1 --output=used,avail,iused,iavail -- "$1" \
+  answer=$(exec timeout --kill-after=1 "$disk_seconds" df --block-size=1 --output=used,avail,iused,iavail -- "$1" \
     2>/dev/null) || return "$(($? == 1 ? 1 : over_limit))"
   answer=${answer##*$'\n'}
   read -r bytes free_bytes inodes free_inodes <<<"${answer//-/0}"

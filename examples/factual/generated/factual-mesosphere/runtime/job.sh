@@ -211,7 +211,9 @@ decide_to_run() {
 # Tests whether the job is a guard that has changed, or that has to claim or to initialize a volume.
 is_guard_due() {
   is_guard || return 1
-  [[ $job_action != keep ]] || find_guard_argument
+  if [[ $job_action == keep ]]; then
+    find_guard_argument
+  fi
 }
 
 # Tests whether a run of the present definition has started, and has no recorded result yet.
@@ -720,7 +722,7 @@ inspect_run() {
 is_job_container() {
   local id=$1
   [[ -n ${container[$id.label.org.herdc.job]-} ]] || return 1
-  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] || own_label "$id" job
+  has_desired_definition "$id" || own_label "$id" job
 }
 
 # read_ended_run ID: sets `last_run` from a container that has exited.

@@ -56,14 +56,15 @@ prepare_boot() {
 # prepare_names_unit GROUP
 prepare_names_unit() {
   local unit=herd-$first_name.names.service
-  install_unit "$unit" "$(print_names_unit "$1")" || true
+  names_unit_text "$1"
+  install_unit "$unit" "$REPLY" || true
   enable_unit "$unit"
 }
 
-# print_names_unit GROUP: cloud-init and the agents of providers may write /etc/hosts from a template at each boot,
-# before the network counts as online. The firewall reads the file when Docker or an agent starts.
-print_names_unit() {
-  cat <<END
+# names_unit_text GROUP: returns it in REPLY. cloud-init and the agents of providers may write /etc/hosts from a
+# template at each boot, before the network counts as online. The firewall reads it when Docker or an agent starts.
+names_unit_text() {
+  read_text <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
 Description=Hosts of cluster $cluster in /etc/hosts
@@ -83,7 +84,8 @@ END
 # prepare_watcher GROUP BOOT_UNIT: also starts the unit, because at shutdown systemd runs ExecStop only for active ones.
 prepare_watcher() {
   local unit=herd-$first_name.watcher.service is_new=''
-  if install_unit "$unit" "$(print_watcher_unit "$@")"; then
+  watcher_unit_text "$@"
+  if install_unit "$unit" "$REPLY"; then
     is_new=yes
   fi
   enable_unit "$unit"
@@ -94,11 +96,12 @@ prepare_watcher() {
   fi
 }
 
-# print_watcher_unit GROUP BOOT_UNIT: systemd stops units in reverse order, so the boot unit has ended before this one
-# stops, and Docker and the network are still there. It does not require Docker, whose restart would then restart it.
-print_watcher_unit() {
+# watcher_unit_text GROUP BOOT_UNIT: returns it in REPLY. systemd stops units in reverse order, so the boot unit has
+# ended before this one stops, and Docker and the network are still there. It does not require Docker, whose restart
+# would then restart it.
+watcher_unit_text() {
   local script=${path_of[tree]}/core/$1-up.sh
-  cat <<END
+  read_text <<END
 # Installed by machines/$1/prepare.sh. Do not edit.
 [Unit]
 Description=Containers of cluster $cluster: late disks and the shutdown
@@ -206,7 +209,7 @@ has_ntp_client() {
 report_clock_skew() {
   local tracking seconds
   command -v chronyc >/dev/null || return 0
-  tracking=$(chronyc -n tracking 2>/dev/null) || return 0
+  tracking=$(exec chronyc -n tracking 2>/dev/null) || return 0
   [[ $tracking =~ System\ time\ *:\ *([0-9]+)\. ]] || return 0
 
   seconds=${BASH_REMATCH[1]}
@@ -276,7 +279,7 @@ read_daemon_settings() {
   local text=$1 program=${runtime_files['prepare/read_settings.jq']} members name value
   daemon_settings=()
   [[ $text != '{}' ]] || return 0
-  members=$(jq --slurp --raw-output "$program" <<<"$text" 2>/dev/null) || return 1
+  members=$(exec jq --slurp --raw-output "$program" <<<"$text" 2>/dev/null) || return 1
   while read -r name value; do
     [[ -n $value ]] || continue
     daemon_settings[$name]=$value
@@ -487,7 +490,7 @@ is_flag_of_dockerd() {
 runs_replaced_dockerd() { pid_of_dockerd && [[ $(readlink -- "$system_root/proc/$REPLY/exe") == *' (deleted)' ]]; }
 
 # runs_with_live_restore true|false: tests the setting that is in effect. A reload changes it, so it is not cached.
-runs_with_live_restore() { [[ $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == "$1" ]]; }
+runs_with_live_restore() { [[ $(exec docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == "$1" ]]; }
 
 # is_valid_for_dockerd FILE: validates a configuration file, if dockerd can. That requires Docker 23 or later.
 is_valid_for_dockerd() {
@@ -1274,17 +1277,17 @@ report_preparation() {
   local action=keep status=$converged
   if ((${#setup_changes[@]} > 0)); then
     action=update
-  elif ((${#manual_steps[@]} == 0)); then
+  elif ((${#setup_steps[@]} == 0)); then
     log keep
   fi
-  if [[ ${#manual_steps[@]} != 0 && -z $is_dry_preparation ]]; then
+  if [[ ${#setup_steps[@]} != 0 && -z $is_dry_preparation ]]; then
     status=$waiting
     report_string waiting "a manual step is required"
   fi
 
   report_string action "$action"
   report_list changes "${setup_changes[@]}"
-  report_list notes "${manual_steps[@]}"
+  report_list notes "${setup_steps[@]}"
   print_report setup "$group"
   return "$status"
 }
@@ -1432,7 +1435,7 @@ import common/messages
 
 is_dry_preparation=''
 setup_changes=() # for the report
-manual_steps=()
+setup_steps=()   # the manual ones
 
 begin_dry_preparation() { is_dry_preparation=yes; }
 
@@ -1447,6 +1450,6 @@ begin_change() {
 # manual_step WORD...: reports something that the operator has to do. The script continues, and exits with status 3.
 manual_step() {
   log "manual step: $*"
-  manual_steps+=("$*")
+  setup_steps+=("$*")
 }
 END_OF_RUNTIME_FILE

@@ -246,13 +246,13 @@ import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
-  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
-    refresh_facts
-  fi
   find_host
   set_log_prefix "$host $service"
   require_docker_client
   require_ownership "$service"
+  if [[ ${options[mode]} != describe ]]; then # only a probe may trust all facts of its session
+    refresh_facts
+  fi
 }
 
 # load_desired_state [ARG...]: loads the definition, with further arguments, and everything that it refers to. The mode
@@ -296,7 +296,7 @@ forget_unreliable_details() {
   local id outdated=''
   if [[ -z $job && ${#id_of[@]} == 1 ]] && exists "$service" && is_managed "${id_of[$service]}"; then
     id=${id_of[$service]}
-    if [[ ${container[$id.label.org.herdc.digest]-} != "$desired_digest" ]]; then
+    if ! has_desired_definition "$id"; then
       outdated=$id
     fi
   fi
@@ -1312,6 +1312,7 @@ bookkeeping_labels() {
   if ((${#description} >= 100000)); then
     description='' # it would exceed the limit for one argument, so changes are detected but not listed
   fi
+  find_desired_digest
   label_flags=(
     "--label=org.herdc.cluster=$deployment"
     "--label=org.herdc.service=$service"
@@ -1601,7 +1602,7 @@ find_unmounted_data() {
 find_replaced_container() {
   if exists "$service"; then
     inspect_role "$service"
-    is_managed "$REPLY" && [[ ${container[$REPLY.label.org.herdc.digest]-} != "$desired_digest" ]] || return 1
+    is_managed "$REPLY" && ! has_desired_definition "$REPLY" || return 1
     exists "$service.prev" || return 0
   fi
   exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
@@ -1869,7 +1870,7 @@ decide() {
 # needs_no_replacement ID: tests whether an inspected container has the desired definition, or can get it in place.
 needs_no_replacement() {
   local id=$1
-  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
+  has_desired_definition "$id" &&
     has_secret_values "$id" &&
     has_identity "$id" &&
     ! find_unguarded_path "$id" &&
@@ -2086,14 +2087,15 @@ add_runtime_file service/description.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
 # replaced, and a description, from which the differences are listed.
-import docker/flags service/definition service/image service/settings
+import common/messages docker/containers docker/flags service/definition service/image service/settings
 
 desired_description='' # one quoted shell word per line
-desired_digest=''      # sha256:HEX
+digest_input=''        # the part of it that the digest covers
+desired_digest=''      # sha256:HEX, once find_desired_digest has run
 
-# Sets the variables above. The definition must have been loaded, and the image must have been looked up.
+# Sets the first two variables. The definition must have been loaded, and the image must have been looked up.
 describe_definition() {
-  local i digest
+  local i
   local -a words=("--image-id=$image_id" "${flags[@]}" ${health_command:+"--health-cmd=$health_command"})
   words+=("${secret_env[@]/#/--secret-env=}")
   # The arguments are numbered, so that their order counts and none can be mistaken for a flag.
@@ -2104,9 +2106,27 @@ describe_definition() {
 
   # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
   without_updatable_flags "$desired_description"
-  digest=$(exec sha256sum <<<"herd-create-2"$'\n'"$REPLY")
-  desired_digest=sha256:${digest%% *}
+  digest_input=herd-create-2$'\n'$REPLY
+  desired_digest=''
   printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
+}
+
+# Sets `desired_digest`, or exits.
+find_desired_digest() {
+  local digest
+  [[ -z $desired_digest ]] || return 0
+  digest=$(exec sha256sum <<<"$digest_input") || die "$could_not_run" "cannot compute the digest of the definition"
+  desired_digest=sha256:${digest%% *}
+}
+
+# has_desired_definition ID: tests the digest of an inspected container. The same description implies the same digest.
+has_desired_definition() {
+  local id=$1
+  if [[ -n $desired_description && ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]]; then
+    return 0
+  fi
+  find_desired_digest
+  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]]
 }
 
 # without_updatable_flags DESCRIPTION: returns the other lines in REPLY. limits.sh compares those flags instead.
@@ -2594,12 +2614,12 @@ send_requests() {
     if ((attempt > 1)); then
       sleep 1
     fi
-    if check_output=$(exec timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
-      service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
+    if check_output=$(LC_ALL=C exec perl -e "${runtime_files['service/send_request.pl']}" -- \
+      "$protocol" "$ip" "$port" "$timeout" "$name" "$path" 2>&1); then
       return 0
     fi
   done
-  check_output="$protocol check of $ip:$port: ${check_output:-no response within $timeout ms}"
+  check_output="$protocol check of $ip:$port: $check_output"
   return 1
 }
 
@@ -4166,8 +4186,7 @@ write_names_file() {
 
 # Tests whether a container has changed its /etc/hosts.
 has_added_names() {
-  local file=${path_of[names]/<service>/$service} copy=${path_of[mounted_names]/<service>/$service}
-  [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$copy"
+  [[ -n $has_names_file && -f ${path_of[names]/<service>/$service} ]] && ! is_names_copy_unchanged "$service"
 }
 
 # Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
@@ -4262,8 +4281,18 @@ admit_own_containers() {
 }
 
 print_service_rules() {
-  restrictions
+  if has_restrictions; then
+    restrictions
+  fi
   admit_own_containers "${flags[@]}"
+}
+
+# Returns the service's rules in REPLY. One with only private ports has none, and needs no subshell.
+find_service_rules() {
+  REPLY=''
+  if has_restrictions || [[ ${#host_network_ports[@]} != 0 || " ${flags[*]}" == *' --publish='* ]]; then
+    REPLY=$(print_service_rules)
+  fi
 }
 
 # --- Before and after a start ---
@@ -4284,12 +4313,15 @@ prepare_network() {
   [[ -z $is_network_prepared ]] || return 0
   require_external_networks
   for i in "${!networks[@]}"; do
-    [[ ${networks[i]} != external:* ]] || continue
+    if [[ ${networks[i]} == external:* ]] || is_network_ready "${joined_networks[i]}"; then
+      continue
+    fi
     with_network_lock create_network "${joined_networks[i]}" ||
       die "$could_not_run" "failed to set up network ${joined_networks[i]}"
   done
 
-  rules=$(print_service_rules)
+  find_service_rules
+  rules=$REPLY
   rules_file_of "$service"
   if [[ -n $rules || -e $REPLY ]]; then
     with_network_lock set_rules "$first_name.$service" "$rules" ||
@@ -4385,7 +4417,8 @@ find_client_change() {
 # Adds to `changes` the differences between the desired firewall rules and those on this host.
 find_firewall_drift() {
   local rules
-  rules=$(print_service_rules)
+  find_service_rules
+  rules=$REPLY
   rules_file_of "$service"
   if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
     find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
@@ -5585,28 +5618,53 @@ print_secret_versions() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/send_request.sh =========================================================================================
-add_runtime_file service/send_request.sh <<'END_OF_RUNTIME_FILE'
-#!/bin/bash
-# send_request.sh HTTP|TCP ADDRESS PORT HOST PATH: sends one health check. If it fails, prints the reason.
+# ==== service/send_request.pl =========================================================================================
+add_runtime_file service/send_request.pl <<'END_OF_RUNTIME_FILE'
+# send_request.pl HTTP|TCP ADDRESS PORT TIMEOUT_MS HOST PATH: sends one health check. If it fails, prints the reason.
 #
-# This is a program, not a module, so that `timeout` can end it. Hosts may have no curl.
-protocol=$1 address=$2 port=$3 host=$4 path=$5
+# Hosts may have no curl. perl-base has no clock with fractions of a second, but select(2) returns the time left.
+use strict;
+use Fcntl qw(F_SETFL O_NONBLOCK);
+use Socket qw(AI_NUMERICHOST AI_NUMERICSERV SOCK_STREAM getaddrinfo);
 
-if ! { exec 3<>"/dev/tcp/$address/$port"; } 2>/dev/null; then
-  echo 'cannot connect'
-  exit 1
-fi
-[[ $protocol == HTTP ]] || exit 0
+my ($protocol, $address, $port, $timeout_ms, $host, $path) = @ARGV;
+my $max_line_bytes = 200;
+my $seconds_left = $timeout_ms / 1000;
 
-# Bash writes one line at a time, and a server may answer and hang up after the first.
-trap '' PIPE
-printf 'GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: herdc\r\nConnection: close\r\n\r\n' "$path" "$host" >&3 2>/dev/null
-read -r -n 200 status_line <&3 2>/dev/null
-if [[ ! $status_line =~ ^HTTP/1\.[01]\ [23][0-9][0-9] ]]; then
-  echo "GET $path returned \"${status_line%$'\r'}\""
-  exit 1
-fi
+$SIG{PIPE} = 'IGNORE';
+
+sub fail {
+  print "@_\n";
+  exit 1;
+}
+
+# Waits until a socket is `readable` or `writable`.
+sub wait_until {
+  my ($socket, $state) = @_;
+  my %sets = ($state => '');
+  vec($sets{$state}, fileno $socket, 1) = 1;
+  (my $found, $seconds_left) = select($sets{readable}, $sets{writable}, undef, $seconds_left);
+  $found > 0 or fail("no response within $timeout_ms ms");
+}
+
+my %hints = (flags => AI_NUMERICHOST | AI_NUMERICSERV, socktype => SOCK_STREAM);
+my ($error, $peer) = getaddrinfo($address, $port, \%hints);
+fail('cannot connect') if $error;
+socket(my $connection, $peer->{family}, SOCK_STREAM, 0) or fail('cannot connect');
+fcntl($connection, F_SETFL, O_NONBLOCK);
+connect($connection, $peer->{addr}); # this only begins the connection, and a second call returns the result
+wait_until($connection, 'writable');
+connect($connection, $peer->{addr}) or getpeername($connection) or fail('cannot connect');
+exit 0 if $protocol eq 'TCP';
+
+syswrite($connection, "GET $path HTTP/1.1\r\nHost: $host\r\nUser-Agent: herdc\r\nConnection: close\r\n\r\n");
+my $line = '';
+while ($line !~ /\n/ && length $line < $max_line_bytes) {
+  wait_until($connection, 'readable');
+  sysread($connection, $line, $max_line_bytes - length $line, length $line) or last;
+}
+$line =~ s/\r?\n.*|\0//gs;
+$line =~ m{\AHTTP/1\.[01] [23][0-9][0-9]} or fail("GET $path returned \"$line\"");
 END_OF_RUNTIME_FILE
 
 # ==== service/settings.sh =============================================================================================
@@ -5693,8 +5751,8 @@ definition() { :; }
 # Calls `directory` or `named_volume` for each volume; see volumes.sh.
 directories() { :; }
 
-# Calls `restrict` for each port with `allow_from`; see network.sh.
-restrictions() { :; }
+# A script that has ports with `allow_from` defines `restrictions`, which calls `restrict` for each; see network.sh.
+has_restrictions() { declare -F restrictions >/dev/null; }
 
 drift_check=() # its timeout in seconds, and then its command
 
