@@ -5,6 +5,9 @@
 #
 #   init_env         The variables that the entry point uses only while the data directory is empty. Each also counts with
 #                    the suffix _FILE.
+#   data_path        The directory at or below which the data is mounted. Any other image counts as this one if a service or an
+#                    app has a writable volume there, and sets one of `init_env`.
+#   data_variable    The variable that moves the data elsewhere.
 #   versions         The variables of the image that identify the format of its data. Two images are compatible if the first
 #                    match of `pattern` is the same in both. A pattern must be valid for POSIX and for RE2.
 #   password_change  The command in the container that changes a password.
@@ -17,6 +20,9 @@ library/postgres:
   # `docker_setup_env`, `docker_init_database_dir` and `pg_setup_hba_conf` in docker-entrypoint.sh.
   init_env: [POSTGRES_USER, POSTGRES_PASSWORD, POSTGRES_DB, POSTGRES_INITDB_ARGS, POSTGRES_INITDB_WALDIR,
              POSTGRES_HOST_AUTH_METHOD]
+  # The Dockerfiles. Their VOLUME is its subdirectory `data` until version 17.
+  data_path: /var/lib/postgresql
+  data_variable: PGDATA
   # The Dockerfiles. PG_VERSION is 17.9-1.pgdg13+1 on Debian 13, earlier with pgdg130, and 17.9 on Alpine. Another C library
   # sorts strings differently, which corrupts indexes: wiki.postgresql.org/wiki/Locale_data_changes.
   versions:
@@ -31,6 +37,7 @@ library/mysql:
   # `docker_setup_db` and `mysql_expire_root_user` in docker-entrypoint.sh.
   init_env: [MYSQL_USER, MYSQL_PASSWORD, MYSQL_DATABASE, MYSQL_ROOT_PASSWORD, MYSQL_ROOT_HOST,
              MYSQL_RANDOM_ROOT_PASSWORD, MYSQL_ALLOW_EMPTY_PASSWORD, MYSQL_ONETIME_PASSWORD]
+  data_path: /var/lib/mysql
   # Dockerfile.oracle. MYSQL_VERSION is 8.4.10-1.el9, while MYSQL_MAJOR can be `innovation`.
   versions:
     - { variable: MYSQL_VERSION, pattern: '[0-9]+\.[0-9]+', subject: major version }
@@ -49,6 +56,7 @@ library/mariadb:
              MARIADB_REPLICATION_PASSWORD_HASH, MARIADB_MASTER_HOST, MARIADB_MASTER_PORT,
              MYSQL_USER, MYSQL_PASSWORD, MYSQL_DATABASE, MYSQL_ROOT_PASSWORD, MYSQL_ROOT_HOST,
              MYSQL_RANDOM_ROOT_PASSWORD, MYSQL_ALLOW_EMPTY_PASSWORD]
+  data_path: /var/lib/mysql
   # The Dockerfiles have 1:11.8.8+maria~ubu2404 or 11.8.8. `_check_if_upgrade_is_needed` compares the first two numbers.
   versions:
     - { variable: MARIADB_VERSION, pattern: '[0-9]+\.[0-9]+', subject: major version }
@@ -61,6 +69,7 @@ library/mariadb:
 library/mongo:
   # `shouldPerformInitdb` in docker-entrypoint.sh.
   init_env: [MONGO_INITDB_ROOT_USERNAME, MONGO_INITDB_ROOT_PASSWORD, MONGO_INITDB_DATABASE]
+  data_path: /data/db
   # The Dockerfiles. MONGO_VERSION is 7.0.37.
   versions:
     - { variable: MONGO_VERSION, pattern: '[0-9]+\.[0-9]+', subject: major version }

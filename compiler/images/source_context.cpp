@@ -25,22 +25,6 @@ bool is_outside_link(const ContextEntry& link) {
   return link.link_target.starts_with('/');
 }
 
-/// Returns whether a COPY or ADD takes `path` from the context.
-bool is_copied(const dockerfile::Build& build, const std::string& path) {
-  for (const auto& stage : build.stages) {
-    for (const auto& step : stage.steps) {
-      const auto& instruction = *step.instruction;
-      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty()) {
-        continue;
-      }
-      for (const auto& source : step.operands) {
-        if (includes_file(source.text, path)) return true;
-      }
-    }
-  }
-  return false;
-}
-
 /// Returns one record for each file and link. Those of files have the format of `sha256sum --zero`.
 Result<std::vector<std::string>> context_records(const SourceContext& context, const FileSystem& project) {
   std::vector<std::string> records;
@@ -59,6 +43,21 @@ Result<std::vector<std::string>> context_records(const SourceContext& context, c
 }
 
 }  // namespace
+
+bool is_copied(const dockerfile::Build& build, const std::string& path) {
+  for (const auto& stage : build.stages) {
+    for (const auto& step : stage.steps) {
+      const auto& instruction = *step.instruction;
+      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty()) {
+        continue;
+      }
+      for (const auto& source : step.operands) {
+        if (includes_file(source.text, path)) return true;
+      }
+    }
+  }
+  return false;
+}
 
 void check_source_context(model::ImageView image, const SourceContext& context,
                           const dockerfile::Build& build, DiagnosticSink& sink) {

@@ -9,6 +9,9 @@
 /// Build contexts that stay in the checkout.
 namespace herdc::image {
 
+/// Returns whether a COPY or ADD takes `path`, which is relative to the context.
+bool is_copied(const dockerfile::Build& build, const std::string& path);
+
 /// Reports secret files that `build` copies out of `context`, symbolic links that leave the context, and
 /// files that git ignores.
 void check_source_context(model::ImageView image, const model::SourceContext& context,

@@ -9,6 +9,7 @@
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/data.h"
+#include "compiler/support/base/text.h"
 #include "herdc/embedded_official_images.h"
 
 namespace herdc::model {
@@ -29,6 +30,8 @@ DatabaseFacts read_facts(const data::Node::Entry& row) {
     const auto& name = std::get<std::string>(item.data);
     facts.init_env.insert(facts.init_env.end(), {name, name + "_FILE"});
   }
+  facts.data_path = entry_of<std::string>(row.value, "data_path");
+  facts.data_variable = entry_of<std::string>(row.value, "data_variable");
   for (const auto& item : entry_of<data::Node::List>(row.value, "versions")) {
     facts.versions.push_back({.variable = entry_of<std::string>(item, "variable"),
                               .pattern = entry_of<std::string>(item, "pattern"),
@@ -50,9 +53,13 @@ std::vector<DatabaseFacts> read_table() {
   return table;
 }
 
-std::optional<OfficialDatabase> look_up(const dockerfile::ImageName& name, Span span) {
+const std::vector<DatabaseFacts>& all_facts() {
   static const auto table = read_table();
-  for (const auto& facts : table) {
+  return table;
+}
+
+std::optional<OfficialDatabase> look_up(const dockerfile::ImageName& name, Span span) {
+  for (const auto& facts : all_facts()) {
     if (name.repository.ends_with("/" + facts.repository)) return OfficialDatabase{&facts, name.tag, span};
   }
   return std::nullopt;
@@ -93,6 +100,36 @@ bool has_writable_mount(const Declaration& workload) {
   return false;
 }
 
+/// Returns the writable mount that has the data of such a database. The result may be absent.
+MountView data_mount(Workload workload, const DatabaseFacts& facts) {
+  const auto moved = AnyView(workload.env()[facts.data_variable]).text();
+  for (const auto& [target, mount] : workload.mounts()) {
+    const bool has_data = moved ? is_within(*moved, target) : is_within(target, facts.data_path);
+    if (has_data && !mount.read_only().is_true()) return mount;
+  }
+  return {};
+}
+
+/// Recognizes a derived image by how it is used. MariaDB also accepts the variables of MySQL, so the row with
+/// the most variables wins, and then the one whose program the name of the image has.
+std::optional<OfficialDatabase> recognize(Workload workload, const Declaration& root) {
+  std::optional<OfficialDatabase> found;
+  std::pair<std::ptrdiff_t, bool> best_rank = {0, true};
+  for (const auto& facts : all_facts()) {
+    const auto mount = facts.data_path.empty() ? MountView() : data_mount(workload, facts);
+    if (!mount) continue;
+    const auto is_set = [&](const std::string& variable) { return workload.env().contains(variable); };
+    const auto name = root.kind == schema::BlockType::base ? name_of_base(root) : std::nullopt;
+    const bool is_named = name && name->repository.find(base_name(facts.repository)) != std::string::npos;
+    const std::pair rank = {std::ranges::count_if(facts.init_env, is_set), is_named};
+    if (rank > best_rank) {
+      best_rank = rank;
+      found = OfficialDatabase{&facts, "", mount.span()};
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
 std::optional<OfficialDatabase> official_database(const Model& model, const Declaration& workload) {
@@ -102,7 +139,8 @@ std::optional<OfficialDatabase> official_database(const Model& model, const Decl
     return std::nullopt;
   }
   const auto found = look_up_root(model, model[lineage.back()]);
-  return found && found->facts->may_be_cache && !has_writable_mount(workload) ? std::nullopt : found;
+  if (!found) return recognize(Workload(workload), model[lineage.back()]);
+  return found->facts->may_be_cache && !has_writable_mount(workload) ? std::nullopt : found;
 }
 
 bool has_configured_replicas(const Declaration& workload, const DatabaseFacts& facts) {

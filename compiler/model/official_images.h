@@ -15,6 +15,8 @@ struct DatabaseFacts {
   };
   std::string repository;
   std::vector<std::string> init_env;  ///< Includes the names with `_FILE`.
+  std::string data_path;              ///< May be empty.
+  std::string data_variable;          ///< The same.
   std::vector<Version> versions;
   std::string password_change;  ///< May be empty.
   std::vector<std::string> replica_words;
@@ -24,12 +26,14 @@ struct DatabaseFacts {
 /// The official image that a service or an app runs.
 struct OfficialDatabase {
   const DatabaseFacts* facts;
-  std::string tag;  ///< Empty if the reference has only a digest.
-  Span span;        ///< The `base`, the string or the `FROM` that names the image.
+  std::string tag;  ///< Empty if the reference has only a digest, or is that of a derived image.
+  Span span;        ///< The `base`, the string or the `FROM` that names the image, or else the data's mount.
 };
 
-/// Returns the official image that the image of `workload` is, or is built on. Returns std::nullopt for any
-/// other image, and if the workload keeps no data in it: it is a job or a cache, or has `database = false`.
+/// Returns the official image that the image of `workload` is, or is built on. One that a third party has
+/// derived, such as postgis/postgis, counts if the workload sets one of the `init_env` and has a writable
+/// volume at the `data_path`. Returns std::nullopt for any other image, and if the workload keeps no data in
+/// it: it is a job or a cache, or has `database = false`.
 std::optional<OfficialDatabase> official_database(const Model& model, const Declaration& workload);
 
 /// Returns whether `workload` contains one of the `replica_words`.

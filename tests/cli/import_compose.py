@@ -187,10 +187,16 @@ services:
         self.write(".env", "WORKERS=4\n")
         self.write("key.local", "-----BEGIN PRIVATE KEY-----\n" + "A" * 64 + "\n")
         self.write("data/table", "")
-        result = self.compose("services: {web: {build: ., volumes: ['./data:/data']}}")
+        result = self.compose("services: {web: {build: ., volumes: ['./data:/data']}}", code=1)
         self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(),
                          "**/*.herd\n**/herd.signers\n**/herd.toml\n/.env\n/data\n/key.local\n")
-        self.assertIn(".env, data, key.local: Dockerfile.dockerignore keeps it out", result.out)
+        self.assertIn("Lost:\n  .env, key.local: Dockerfile.dockerignore keeps it out of the image", result.out)
+
+    def test_a_file_that_the_dockerfile_has_not_copied_is_no_loss(self):
+        self.write("Dockerfile", "FROM debian:13\nCOPY app.py /\n")
+        self.write("app.py", "")
+        self.write(".env", "WORKERS=4\n")
+        self.assertIn(".env: Dockerfile.dockerignore keeps it out", self.compose("services: {web: {build: .}}").out)
 
 
 class Style(Project):
@@ -206,14 +212,19 @@ services:
             self.assertEqual(self.source().count(text), 1, text + " in " + self.source())
         self.assertIn("--env=B=b", (next(self.directory.glob("generated/*/core/worker.sh"))).read_text())
 
-    def test_the_directory_stays_only_if_it_has_the_data(self):
-        text = "services: {web: {image: 'nginx:1', volumes: ['./data:/data', './logs:/logs']}}"
-        self.compose(text)
+    def test_another_server_gets_its_own_directory(self):
+        self.write("data/table", "")
+        result = self.compose("services: {web: {image: 'nginx:1', volumes: ['./data:/data', './logs:/logs']}}")
         self.assertIn('let directory = "/srv/shop"', self.source())
         self.assertIn(r'host_path = "\(directory)/data"', self.source())
+        self.assertRegex(result.out, r"Copy before the first deployment:\n  data: to /srv/shop/data on each host.*\n\n")
+
+    def test_this_machine_keeps_its_directory(self):
         self.write("data/table", "")
-        self.assert_code(self.run_import("compose", "compose.yaml", *HOST, "-o", "other/cluster.herd"), 0)
-        self.assertEqual((self.directory / "other/cluster.herd").read_text().count(str(self.directory)), 1)
+        self.write("bin/ip", "#!/bin/sh\necho '2: eth0    inet 10.0.0.1/24 scope global eth0'\n").chmod(0o755)
+        result = self.compose("services: {web: {image: 'nginx:1', volumes: ['./data:/data']}}")
+        self.assertIn(f'let directory = "{self.directory}"', self.source())
+        self.assertNotIn("Copy before", result.out)
 
 
 if __name__ == "__main__":

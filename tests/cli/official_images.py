@@ -78,6 +78,28 @@ service db {{ image = {image}, on = {on}, memory = 1GiB, cpus = 1, {fields} }}
             with self.subTest(image + more):
                 self.assert_code(self.password_plan(image, more=more), 0)
 
+    def test_a_derived_image_is_recognized_by_its_variables_and_its_data(self):
+        postgres = 'env { POSTGRES_PASSWORD = key }'
+        for target, env, command in [("/var/lib/postgresql/data", postgres, "psql"),
+                                     ("/var/lib/postgresql", 'env { POSTGRES_PASSWORD_FILE = "/a" }', "psql"),
+                                     ("/data", 'env { POSTGRES_USER = "a", PGDATA = "/data/pg" }', "psql"),
+                                     ("/var/lib/mysql", "env { MYSQL_ROOT_PASSWORD = key }", "mysql -u"),
+                                     ("/var/lib/mysql", "env { MARIADB_ROOT_PASSWORD = key }", "mariadb -u"),
+                                     ("/data/db", 'env { MONGO_INITDB_DATABASE = "a" }', "mongosh")]:
+            with self.subTest(target + env):
+                fields = f'mounts {{ "{target}" = data }}, {env}'
+                self.assertIn("error[HERD4108]", self.findings('"acme/postgres:17"', fields, on="ops"))
+                self.assertIn("warning[HERD4211]", self.findings('"acme/postgres:17"', fields))
+                self.assert_code(self.herdc("build"), 0)
+                script = next(self.directory.glob("generated/*/core/db.sh")).read_text()
+                self.assertRegex(script, f"(?s)(?=.*data_versions)(?=.*password_change=.{command})")
+
+    def test_a_client_of_a_database_is_none(self):
+        for fields in [f'{MOUNT}, env {{ POSTGRES_PASSWORD = key }}', 'mounts { "/var/lib/postgresql" = data }',
+                       'mounts { "/var/lib/mysql" = { volume = data, read_only = true } }, env { MYSQL_USER = "a" }']:
+            with self.subTest(fields):
+                self.assertNotRegex(self.findings('"acme/postgres:17"', fields), "HERD4211|error")
+
     def test_a_password_can_move_into_a_secret(self):
         versions = (('"postgres:17"', f"{MOUNT}, env {{ POSTGRES_PASSWORD = {value} }}") for value in ['"/a"', "key"])
         self.assert_code(self.plan(*versions), 0)

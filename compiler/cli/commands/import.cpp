@@ -18,6 +18,7 @@ using importer::Remark;
 void show_remarks(const importer::Draft& draft, bool has_services, std::ostream& out) {
   constexpr std::array titles = {"Pets",
                                  "Approximated",
+                                 "Copy before the first deployment",
                                  "Not from a committed file, but kept in the source",
                                  "Left out",
                                  "Suppressed, because the input takes the same risk",

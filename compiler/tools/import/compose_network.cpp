@@ -113,6 +113,7 @@ void ServiceConverter::add_alias(const std::string& name, const std::string& sou
 }
 
 /// The former name of the container still resolves, but Docker's commands no longer know it.
+/// `lose_former_names` reports the services that depend on that.
 void ServiceConverter::add_container_name() {
   const auto given = service_["container_name"];
   const auto usual = fmt::format("{}-{}-1", project_.model["name"].text(), service_.key());
@@ -120,11 +121,8 @@ void ServiceConverter::add_container_name() {
   if (name == block_.name.text()) return;
   context_.renamed_containers.insert(name);
   if (context_.networks.contains(&block_)) add_alias(name, given.path());
-  if (given) {
-    draft_.lose(given.path(), "a container has the name of its block; this one remains only as an alias");
-  } else {
-    draft_.approximate(name, "the container has the name of its block, and this one as an alias");
-  }
+  given.accept();
+  draft_.approximate(name, "the container has the name of its block, and this one as an alias");
 }
 
 void ServiceConverter::add_dependencies() {

@@ -64,35 +64,35 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
 }
 
 /// Returns `path`, with a variable in place of the Compose project's directory. The variable's value is that
-/// directory if the data may be on this machine, and /srv/PROJECT otherwise.
+/// directory if this machine is one of the hosts, and /srv/PROJECT otherwise.
 Expression ServiceConverter::host_path_of(const std::string& path) {
   const auto& directory = project_.directory;
   if (running_ != nullptr || directory.size() < 2 || !is_absolute_below(path, directory)) return path;
+  const auto name = project_.model["name"].text();
+  const auto on_host =
+      context_.settings.is_local ? directory.substr(0, directory.size() - 1) : "/srv/" + name;
   if (!context_.directories.contains(directory)) {
-    const auto is_data_here = [&](const Input& service) {
-      return std::ranges::any_of(service["volumes"].items(), [&](const Input& mount) {
-        const auto source = mount["source"].peek();
-        const bool is_delivered = mount["read_only"].is_true() && can_deliver(source);
-        return is_absolute_below(source, directory) && !is_delivered &&
-               !context_.settings.inspect(source).type.empty();
-      });
-    };
-    const auto name = project_.model["name"].text();
-    const bool stays =
-        context_.settings.is_local || std::ranges::any_of(project_.model["services"].items(), is_data_here);
     auto& variable =
         draft_.add("variable", context_.has_several_projects ? name + "_directory" : "directory");
     variable.comment = "The directory on each host to which the relative paths of Compose refer.";
-    variable.set("value", stays ? directory.substr(0, directory.size() - 1) : "/srv/" + name);
+    variable.set("value", on_host);
     context_.directories.emplace(directory, variable.name);
   }
+
   const auto& variable = context_.directories.at(directory);
-  draft_.approximate(relative(path), fmt::format("it must be in `{}` on each host", variable.text()));
-  return Interpolation{{variable, path.substr(directory.size() - 1)}};
+  const auto rest = path.substr(directory.size() - 1);
+  if (context_.settings.is_local || context_.settings.inspect(path).type.empty()) {
+    draft_.approximate(relative(path), fmt::format("it is in `{}` on each host", variable.text()));
+  } else {
+    const auto advice = fmt::format("to {}{} on each host, with its owners and modes", on_host, rest);
+    draft_.remarks[{Remark::Kind::to_copy, advice}].insert(relative(path));
+  }
+  return Interpolation{{variable, rest}};
 }
 
 Name ServiceConverter::declare_host_path(const std::string& path, const std::string& type) {
   if (context_.volumes.contains(path)) return context_.volumes.at(path);
+  draft_.mounted_paths.insert(path);
   const auto& owner = block_.name.text();
   const auto last = path == "/" ? "host-root" : path.substr(path.rfind('/') + 1);
   const bool is_obvious = path.ends_with(".sock") || path == "/etc/localtime" || path == "/etc/timezone";
@@ -225,10 +225,10 @@ void ServiceConverter::add_secret_file(const Input& use) {
                          fmt::format("{} is outside the project; declare a `secret` for it", path));
     }
     draft_.private_paths.insert(path);
+    draft_.mounted_paths.insert(path);
     wanted.secret_value = file.text.value_or("");
     if (wanted.secret_value.empty()) {
-      draft_.approximate(use.path(),
-                         fmt::format("{} was not read; pass it to `herdc secret set`", relative(path)));
+      draft_.lose(use.path(), fmt::format("{} was not read; pass it to `herdc secret set`", relative(path)));
     }
     for (const auto* ignored_by_compose : {"uid", "gid", "mode"}) use[ignored_by_compose].accept();
   } else {

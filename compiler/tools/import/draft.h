@@ -69,7 +69,7 @@ struct Block {
 
 /// An entry in the summary of the import. docs/how-to/import.md explains the kinds; `census` is "Pets".
 struct Remark {
-  enum class Kind { census, approximated, kept, skipped, suppressed, lost } kind;
+  enum class Kind { census, approximated, to_copy, kept, skipped, suppressed, lost } kind;
   std::string text;
   auto operator<=>(const Remark&) const = default;
 };
@@ -94,6 +94,7 @@ struct Draft {
   /// The names and values of the variables that were not public, whether or not they are secrets.
   std::set<std::pair<std::string, std::string>> private_values = {};
   std::set<std::string> private_paths = {};  ///< of this machine, with secrets or data that no image may get
+  std::set<std::string> mounted_paths = {};  ///< of this machine, whose contents a container still receives
 
   /// Adds a block whose name is valid, unused, and as close to `wanted` as possible.
   Block& add(Name kind, std::string_view wanted);

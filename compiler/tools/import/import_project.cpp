@@ -92,10 +92,10 @@ class ProjectImporter {
     return read;
   }
 
-  ComposeSettings compose_settings(const std::vector<ComposeProject>& inputs) const {
+  ComposeSettings compose_settings(const std::vector<ComposeProject>& inputs, bool is_local) const {
     return {.directory = (std::filesystem::absolute(project_.root) / "").lexically_normal(),
             .inspect = [&](const auto& path) { return inspect_file(path, project_, inputs, environment_); },
-            .is_local = request_.hosts.empty(),
+            .is_local = is_local,
             .converts_routes = request_.converts_routes};
   }
 
@@ -105,8 +105,16 @@ class ProjectImporter {
     const auto machines = draft_.add_machines(*hosts, request_.hosts.empty()).name;
     const auto projects = read_compose_files(request_.inputs, machines, environment_);
     if (!projects) return projects.failure();
-    add_compose_projects(draft_, *projects, compose_settings(*projects));
+    add_compose_projects(draft_, *projects, compose_settings(*projects, has_this_machine(*hosts)));
     return success();
+  }
+
+  bool has_this_machine(const std::vector<tools::NewHost>& hosts) const {
+    if (request_.hosts.empty()) return true;
+    const auto own = environment_.run({"ip", "-4", "-o", "address", "show"}).output;
+    return std::ranges::any_of(hosts, [&](const tools::NewHost& host) {
+      return own.find(" inet " + host.address + "/") != std::string::npos;
+    });
   }
 
   /// `localhost` is this machine, which needs no SSH server.
@@ -143,7 +151,7 @@ class ProjectImporter {
     }
     const auto projects = read_census(draft_, outputs, draft_.add_machines(*hosts, is_local).name);
     if (!projects) return projects.failure();
-    add_compose_projects(draft_, *projects, compose_settings(*projects));
+    add_compose_projects(draft_, *projects, compose_settings(*projects, is_local));
     return success();
   }
 

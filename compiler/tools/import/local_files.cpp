@@ -9,6 +9,7 @@
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/frontend/eval/context_files.h"
+#include "compiler/images/source_context.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -298,6 +299,20 @@ std::set<std::string> private_entries(const Draft& draft, const Block& image, co
   return entries;
 }
 
+/// Returns whether a program may miss an entry of its build context: the Dockerfile has copied it into the
+/// image, and no mount provides it.
+bool is_missed(const Draft& draft, const Block& image, const std::string& entry,
+               const tools::Project& project) {
+  const auto path = (fs::absolute(project.root) / image.context / entry).lexically_normal().string();
+  const auto has_path = [&](const std::string& mounted) { return is_within(path, mounted); };
+  std::error_code ignored;
+  if (!fs::exists(path, ignored) || std::ranges::any_of(draft.mounted_paths, has_path)) return false;
+  const auto text = project.files->read(image.dockerfile, largest_file);
+  if (!text) return true;
+  const auto file = dockerfile::parse(*text);
+  return image::is_copied(dockerfile::resolve_stages(file, {}), entry);
+}
+
 /// Returns the pattern of an ignore file that matches only `path`.
 std::string ignore_pattern(const std::string& path) {
   std::string pattern = "/";
@@ -386,8 +401,13 @@ void keep_secrets_out_of_images(Draft& draft, const tools::Project& project) {
     if (has_project) text += sema::own_file_patterns;
     for (const auto& entry : entries) {
       text += ignore_pattern(entry) + "\n";
-      draft.approximate(entry,
-                        fmt::format("{} keeps it out of the image; mount it if the program reads it", own));
+      if (is_missed(draft, image, entry, project)) {
+        draft.lose(entry, fmt::format("{} keeps it out of the image; if the program reads it, mount it, or "
+                                      "pass its values in `env` or `secrets`",
+                                      own));
+      } else {
+        draft.approximate(entry, fmt::format("{} keeps it out of the build context", own));
+      }
     }
   }
 }
