@@ -102,6 +102,15 @@ class Logs(Case):
         self.assertIn("far1.example.org: the oldest kept log of lone is --previous=1",
                       self.logs("lone", "--previous=2", code=1, **in_group).err)
 
+    def test_the_kept_logs_precede_the_present_one(self):
+        self.write("var/lib/herd/logs/demo/lone/1-id", "2026-05-31T08:00:01.000000000Z one\n")
+        self.write("var/lib/herd/logs/demo/lone/2-id", "Error response from daemon\n")
+        self.write("var/lib/herd/logs/demo/lone/3-id", "2026-05-31T08:00:02.000000000Z two\n")
+        for words, lines in [([], "one two three"), (["--tail", "2"], "two three"), (["--tail", "1"], "three"),
+                             (["--since", "2026-05-31T08:00:02Z"], "two three")]:
+            result = self.logs("lone", *words, HERD_ROOT=str(self.directory), OUTPUT="at 3 three")
+            self.assertEqual((result.out.split(), "Error" in result.err), (lines.split(), False), words)
+
     def test_invalid_options(self):
         for value in "yesterday", "10", "1w", "2026-05-31", "2026-05-31T08:00:00", "2026-02-30T08:00:00Z", "":
             self.assertIn("--since: expected a duration", self.logs("site", "--since", value, code=2).err)

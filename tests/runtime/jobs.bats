@@ -172,6 +172,28 @@ END
   refute_file "$units/herd-shop-job-migrate.timer"
 }
 
+check_duration() { # STARTED NEXT_EVENT REPORT
+  docker fake set migrate state=running "started=$(date --utc --date="$1" +%FT%TZ)"
+  stub systemd-analyze "echo '  Next elapse: Mon $2-01-01 00:00:00 UTC'"
+  job --status --json --checks
+  assert_output "$3"
+}
+
+@test "a run is reported if it has lasted a day, and has made the next one miss its time" {
+  restore_host empty
+  export HERD_RELEASE=release
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  stub systemd-analyze :
+  write_job scheduled app:1 'calendar=(daily)'
+  job
+  each_row check_duration <<'END'
+    25 hours ago | 2001 | "failed":true,"summary":"the present run has lasted 25 h
+    25 hours ago | 2001 | set the job's `timeout`
+    23 hours ago | 2001 | "name":"duration"}
+    25 hours ago | 2999 | "name":"duration"}
+END
+}
+
 check_drift() { # DAMAGE CHANGE
   restore_host scheduled
   eval "$1"

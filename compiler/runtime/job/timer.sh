@@ -129,7 +129,7 @@ print_next_run() {
 was_due_since() {
   local since installed due now
   unit_file timer
-  installed=$(stat --format=%Y -- "$REPLY")
+  installed=$(stat --format=%Y -- "$REPLY" 2>/dev/null) || return 1
   since=$(($1 > installed ? $1 : installed))
   printf -v now '%(%s)T' -1
   while read -r due; do

@@ -46,8 +46,9 @@ assert_logs 'ops110 | one,ops110 | four' --since 1h --grep '^(one|four)$'
 expect 0 workstation herdc logs web --timestamps --tail 1
 assert_matches '^ops110 \| [0-9-]{10}T[0-9:.]{18}Z four$'
 
-log "following prints the merged lines, and then the new ones until the containers end"
-start follow on workstation herdc logs web --follow --since "$since" --grep '^[tf]'
+log "following prints the merged lines, and then the new ones"
+start follow on workstation herdc logs web --follow --since "$since" --grep '^[tf]|^starting'
+follower=$started
 wait_for 60 "the existing lines" grep four "$WORK/follow.log"
 say ops100 1 'echo five'
 wait_for 60 "the new line" grep five "$WORK/follow.log"
@@ -67,7 +68,8 @@ for host in ops110 ops100; do
 done
 change cluster.herd '"fragile"' '"fixed"'
 deploy
-assert_logs 'starting fixed' --host ops100
+assert_logs 'panic: out of cheese,starting fixed' --host ops100 --tail 2
+assert_logs 'panic: out of cheese,starting fixed' --host ops100 --since 1h --grep 'cheese|fixed'
 assert_logs 'ops110 | panic: out of cheese,ops100 | panic: out of cheese' --previous --grep panic
 assert_logs '20000,panic: out of cheese' --previous --tail 2 --host ops100
 assert_equal "the lines" 10000 "$(on ops100 sh -c "cat $kept/* | wc -l")"
@@ -80,6 +82,11 @@ refused "panic: no such table" herdc deploy --yes
 assert_logs 'panic: no such table' --previous --host ops100 --grep panic
 assert_logs 'ops100 | panic: out of cheese' --previous=2 --tail 1
 change cluster.herd '"broken"' '"fixed"'
+
+log "the follower has seen the new container, and its second start once"
+has_followed_starts() { [[ $(grep -c '^ops100 | starting fixed' "$WORK/follow.log") == 2 ]]; }
+wait_for 60 "both starts" has_followed_starts
+stop "$follower"
 
 log "a full disk does not fail a restart"
 on ops110 sh -c "mount -t tmpfs -o size=4k tmpfs $kept && head -c 4096 /dev/zero >$kept/.filler"
