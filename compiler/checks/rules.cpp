@@ -52,6 +52,7 @@ std::span<const topology::Rule> rules() {
       {"single-host", check_single_host},
       {"single-instance", check_single_instance},
       {"batched-state", check_batched_state},
+      {"shared-volumes", check_shared_volumes},
       {"single-rack", check_single_rack},
       {"even-ensemble", check_even_ensembles},
       {"quorum-rack", check_quorum_racks},

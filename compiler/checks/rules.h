@@ -70,6 +70,7 @@ RuleFunction check_shared_storage;
 RuleFunction check_single_host;
 RuleFunction check_single_instance;
 RuleFunction check_batched_state;
+RuleFunction check_shared_volumes;
 RuleFunction check_single_rack;
 RuleFunction check_even_ensembles;
 RuleFunction check_quorum_racks;

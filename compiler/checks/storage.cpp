@@ -11,6 +11,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
 #include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
@@ -412,6 +413,19 @@ void check_balanced_state(const Model& model, DiagnosticSink& sink) {
   for (const auto proxy : all<ProxyView>(model)) {
     for (const auto& [name, route] : proxy.route()) {
       if (!route.only()) check_route_targets(model, name, route, reported, sink);
+    }
+  }
+}
+
+/// Two database servers corrupt their directory. Their lock files do not help, because each container has its
+/// own process IDs.
+void check_shared_volumes(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model)) {
+    const auto field = service.upgrade().share_volumes();
+    if (!field.is_true()) continue;
+    if (const auto blocker = topology::sharing_blocker(model, service); !blocker.empty()) {
+      sink.report(catalog::unshareable_volumes, field.span(), service->path, blocker)
+          .with_hint("remove `share_volumes`, so that the previous container stops first");
     }
   }
 }

@@ -328,7 +328,7 @@ void validate_app(AppView app, DiagnosticSink& sink) {
 
 /// Returns why several containers of a service cannot share a host, or "".
 std::string replica_blocker(const Model& model, ServiceView service) {
-  if (auto blocker = topology::overlap_blocker(model, service); !blocker.empty()) return blocker;
+  if (auto blocker = topology::colocation_blocker(model, service); !blocker.empty()) return blocker;
   for (const auto& [name, port] : service.ports()) {
     if (port.publish().value_or(true) &&
         (port.last() || port.host_port().value_or(port.listen().value_or(0)) + *service.replicas() > 65536)) {

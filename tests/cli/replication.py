@@ -74,6 +74,21 @@ class Replication(Case):
             self.assertTrue(any(each["code"] == "HERD4173" and reason in each["message"] for each in findings),
                             findings)
 
+    def test_volumes_can_be_shared_only_during_an_update_and_not_by_a_database(self):
+        source = """image own {{ base = std.debian.image, database = {} }}
+                    volume data {{ host_path = "/srv/data" }}
+                    service one {{ image = own, on = "ops1", memory = 64MiB, cpus = 0.1, mounts {{ "/data" = data }}
+                                   upgrade {{ share_volumes = true }}, {} }}"""
+        for is_database, more, message in [("false", 'replication = "single"', None), ("true", "", "it is a database"),
+                                           ("false", 'replication = "replicated"', "each instance is a member"),
+                                           ("false", "replicas = 2", "it writes to `/data`")]:
+            findings = self.findings(source.format(is_database, more))
+            errors = [each for each in findings if each["severity"] == "error"]
+            self.assertEqual(len(errors), 1 if message else 0, errors)
+            if message:
+                self.assertIn(message, errors[0]["message"])
+                self.assertEqual(errors[0]["code"] == "HERD4220", "replicas" not in more)
+
     def test_override_and_suppression(self):
         self.assertEqual(self.codes(REGISTRY.format("ops", 'replication = "stateless"')), [])
         self.assertEqual(self.codes(REGISTRY.format("ops", 'allow HERD4108 because "one mirror for each host"')), [])

@@ -27,6 +27,22 @@ setup_file() {
 
 setup() { restore_host surged; }
 
+@test "a service with data gets a surge container only if it may share its volumes" {
+  local flags_with_data="--restart=always --mount=type=bind,source=$HERD_ROOT/srv/data,target=/data"
+  local data="directories() { directory '$HERD_ROOT/srv/data' 0:0 0755 volume=data; }"
+  restore_host outdated
+  deploy "$flags_with_data web:1" "$data"
+  write_service web "$flags_with_data web:2" "$data"
+  web --surge
+  assert_containers "$old"
+
+  write_service web "$flags_with_data web:2" "$data; shares_volumes=yes"
+  web --surge
+  assert_containers "$old" "$surge"
+  web --keep-surge
+  assert_containers "$new"
+}
+
 @test "the surge container takes the name and the restart policy, and has the service's files" {
   web --keep-surge
   assert_status 0

@@ -164,6 +164,7 @@ struct Container {
   std::vector<std::string> former_hosts;  ///< Hosts that must stop the service.
   std::string ready_port;                 ///< The TCP port to wait for; empty if there is none.
   std::int64_t settle_seconds = 3;        ///< How long a new container must keep running.
+  std::optional<Span> shares_volumes;     ///< Set if the service has `upgrade.share_volumes`.
   std::optional<Span> completes;          ///< Set if the service declares that it runs once.
   std::vector<Directory> directories;
   std::optional<ReloadedFiles> configuration;

@@ -87,6 +87,7 @@ void add_names(artifact::Lines& lines, const Container& container) {
   if (container.settle_seconds != default_settle_seconds) {
     lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
   }
+  if (container.shares_volumes) lines.add("shares_volumes=yes", *container.shares_volumes);
   if (container.completes) lines.add("completes=yes", *container.completes);
   for (const auto& [name, span] : container.init_variables) {
     lines.add("init_env+=" + literals({name}), {span, container.image_span});

@@ -309,6 +309,7 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
   for (const auto& check : container.checks) add_check("checks." + check.name, check);
   if (container.drift_check) add_check("drift_check", *container.drift_check);
   add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
+  if (container.shares_volumes) add("upgrade.share_volumes", "true", *container.shares_volumes);
   if (container.completes) add("completes", "true", *container.completes);
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;

@@ -6,8 +6,15 @@
 
 namespace herdc::topology {
 
-/// Returns why two containers of `service` must not run on one host, such as "it writes to `/data`", or "" if
-/// they may. Replicas share a host, and so do two versions if the new one starts before the old one stops.
+/// Returns why several containers of `service` must not stay on one host, as replicas do, such as "it writes
+/// to `/data`". Returns "" if they may.
+std::string colocation_blocker(const model::Model& model, model::ServiceView service);
+
+/// Returns why the new container of `service` must not start before the previous one stops, or "". That is
+/// the same, unless the service has `upgrade.share_volumes`.
 std::string overlap_blocker(const model::Model& model, model::ServiceView service);
+
+/// Returns why `service` must not have `upgrade.share_volumes`, or "".
+std::string sharing_blocker(const model::Model& model, model::ServiceView service);
 
 }  // namespace herdc::topology

@@ -1,15 +1,16 @@
 # shellcheck shell=bash
 # The values and the functions that the script of a service or a job provides, with their defaults.
 
-service=''       # the name of the service and of its container
-job=''           # once, scheduled or manual; empty for a service
-hosts=()         # the hosts that run it
-former_hosts=()  # the hosts that were removed from it
-ready_port=''    # the port that accepts connections once the service is up; may be empty
-settle_seconds=3 # the uptime after which a container without a health check counts as healthy
-completes=''     # `yes` if it runs once, so that it may exit with status 0
-networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
-init_env=()      # the variables that the image reads only when it initializes its data
+service=''        # the name of the service and of its container
+job=''            # once, scheduled or manual; empty for a service
+hosts=()          # the hosts that run it
+former_hosts=()   # the hosts that were removed from it
+ready_port=''     # the port that accepts connections once the service is up; may be empty
+settle_seconds=3  # the uptime after which a container without a health check counts as healthy
+shares_volumes='' # `yes` if its surge container may write to the same volumes
+completes=''      # `yes` if it runs once, so that it may exit with status 0
+networks=()       # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
+init_env=()       # the variables that the image reads only when it initializes its data
 
 guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
 

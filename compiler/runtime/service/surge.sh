@@ -18,7 +18,7 @@ surge_ports=() # "PORT CONTAINER_PORT SURGE_PORT" for each published TCP port
 
 promoted_id='' # the surge container that this run promotes, if any
 
-# Implements --surge. It does nothing unless a running container is about to stop, and has no data.
+# Implements --surge. It does nothing unless a running container is about to stop, and may overlap.
 start_surge() {
   local id
   begin_changes
@@ -26,7 +26,7 @@ start_surge() {
   decide
   require_safe_start
   id=${id_of[$service]-}
-  if [[ $action == replace || $action == restart ]] && is_running "$id" && [[ -z ${container[$id.mounts]} ]]; then
+  if [[ $action == replace || $action == restart ]] && is_running "$id" && may_overlap "$id"; then
     trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
     prepare_surge
     run_surge_container || die "$failed" "the existing container was not changed"
@@ -35,6 +35,9 @@ start_surge() {
   fi
   print_report service "$service"
 }
+
+# may_overlap ID: tests whether an inspected container has no data, or may share it.
+may_overlap() { [[ -z ${container[$1.mounts]} || -n $shares_volumes ]]; }
 
 prepare_surge() {
   local kind
@@ -45,6 +48,7 @@ prepare_surge() {
     remove_copies .next
     next_surge_number
     surge_flags=("${plain_flags[@]}" "--label=org.herdc.surge=$REPLY")
+    anonymous_mount_flags anonymous_volumes surge_flags
     return 0
   fi
 
