@@ -134,10 +134,11 @@ big() { truncate --size=9M "$@" && touch --date="@$((++clock))" "$@"; }
     put {a..z}; big main.db app.log  | rm main.db                         | emptied
     put {a..z} 1.db; big 2.db        | rm 2.db                            | emptied
     put a b; truncate -s 99K main.db | rm main.db                         | emptied
-    put {a..z}; big main.db          | rm main.db                         | emptied | replicated
 
     put {a..z}; big main.db          | truncate --size=1K main.db         | held
     put {a..z}; big main.db          | big packed; rm main.db             | held
+    put a/{a..z}; big a/db           | put a/new; mv a/new a/db           | held | replicated
+    put a/b; big a/"$(printf %024d)" | rm -r a; put a/b a/c               | held | replicated
     put {a..z}; big main.db other.db | rm main.db                         | held
     put {a..z}; big app.log db-wal   | : >app.log; rm db-wal              | held
     put {a..z}; big 00{1..9}.sst     | put 010.sst; rm 00?.sst            | held

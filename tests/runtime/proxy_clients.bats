@@ -155,6 +155,9 @@ check_request() { # RESPONSE STATUS OUTPUT
     SSH-2.0\0 200               | 1 | GET /up returned "SSH-2.0 200"
 END
   assert_equal "$(head -n 2 "$FAKE/requests")" $'GET /up HTTP/1.1\r\nHost: shop.test\r'
+
+  run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' TCP '' "$port" 20000 - /
+  assert_equal "$status $stdout" '1 cannot connect'
 }
 
 @test "the time limit of that check covers a response that trickles" {

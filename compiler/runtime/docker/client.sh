@@ -96,7 +96,7 @@ read_docker_setting() {
     return 0
   fi
   REPLY=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
-  if [[ -n $file ]]; then
+  if [[ -n $file && -n $REPLY ]]; then # some clients print nothing and succeed if dockerd is not ready
     echo "$REPLY" 2>/dev/null >"$file" || true
   fi
 }

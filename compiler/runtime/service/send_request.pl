@@ -27,7 +27,7 @@ sub wait_until {
 
 my %hints = (flags => AI_NUMERICHOST | AI_NUMERICSERV, socktype => SOCK_STREAM);
 my ($error, $peer) = getaddrinfo($address, $port, \%hints);
-fail('cannot connect') if $error;
+fail('cannot connect') if $error || $address eq ''; # that would mean localhost
 socket(my $connection, $peer->{family}, SOCK_STREAM, 0) or fail('cannot connect');
 fcntl($connection, F_SETFL, O_NONBLOCK);
 connect($connection, $peer->{addr}); # this only begins the connection, and a second call returns the result

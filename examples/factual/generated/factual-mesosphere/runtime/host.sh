@@ -174,7 +174,10 @@ BEGIN {
 function fingerprint() { return $6 " " $3 " " $4 }
 
 # Tests for the name of a log or a temporary file, whose bytes come and go.
-function is_scratch(name) { return tolower(name) ~ /(^|[._-])(log|wal|journal|(ib)?tmp|temp|part)[0-9]*([._-]|$)/ }
+function is_scratch(name) {
+  if (length(name) == 24 && name ~ /^[0-9A-F]+$/) return 1 # a segment of PostgreSQL's WAL
+  return tolower(name) ~ /(^|[._-])(log|wal|journal|(ib)?tmp|temp|part)[0-9]*([._-]|$)/
+}
 
 # Returns what the names in a series have in common, which differ in a number, a date or a hash.
 function series_of(name) {
@@ -300,6 +303,7 @@ function has_lost_bytes(    is_new_loss, i, kept) {
   is_new_loss = state != "emptied"
   if (is_new_loss) {
     if (!has_few_bytes()) return 0
+    if (kind == "replicated" && has_survivor) return 0 # it has not started from scratch; etcd shrinks like that
     index_data_files()
   }
   for (i = 1; i <= share_count; ++i) {
