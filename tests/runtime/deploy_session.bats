@@ -220,3 +220,14 @@ END
   deploy digest_secrets salt service:web:key service:db:key agent:cattle:key app:api:key
   assert_equal "$stdout" "service:web:key $digest"$'\n'"app:api:key $digest"
 }
+
+@test "a session starts in a release that only retires hosts, which lacks the modules of jobs" {
+  local missing
+  for missing in job.sh prepare.sh; do
+    rm -r "$GENERATED/runtime"
+    cp -r "$linked_runtime" "$GENERATED/runtime"
+    rm "$GENERATED/runtime/$missing"
+    run_script machines/deploy.sh --serve </dev/null
+    assert_equal "$status $output" '0 '
+  done
+}

@@ -16,7 +16,8 @@ serve_requests() {
   trap '' PIPE HUP
   exec {status_fd}>&1
   share_docker_settings "$session_directory"
-  if [[ -e $generated_directory/runtime/service.sh && -e $generated_directory/runtime/prepare.sh ]]; then
+  # A release without services lacks these, even if it has runtime/service.sh to retire a host.
+  if [[ -e $generated_directory/runtime/job.sh && -e $generated_directory/runtime/prepare.sh ]]; then
     import job/main prepare/main service/main
   fi
 

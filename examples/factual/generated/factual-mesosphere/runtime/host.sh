@@ -2174,7 +2174,7 @@ END_OF_RUNTIME_FILE
 # ==== host/removal.sh =================================================================================================
 add_runtime_file host/removal.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Removing a container, and keeping the end of its log for `herdc logs --previous`.
+# Removing a container, and keeping the end of its log for `herdc logs`.
 #
 # The logs of a service are the files /var/lib/herd/logs/DEPLOYMENT/SERVICE/TIME-ID, which deploy/show_logs.sh reads.
 # Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full.

@@ -631,8 +631,11 @@ add_runtime_file job/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes job/decision service/contents
+import common/messages common/outcomes common/waiting docker/containers job/decision job/results job/timer
+import service/containers service/contents
 import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
+
+readonly max_run_hours=24
 
 # Runs all checks of the job, after decide_job.
 check_job_outcomes() {
@@ -640,6 +643,9 @@ check_job_outcomes() {
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
+  if [[ $job == scheduled ]]; then
+    check_run_duration
+  fi
   # Only root can read the secrets.
   [[ $job != once && $job_action == keep && $EUID == 0 ]] || return 0
   if error=$(require_startable 2>&1); then
@@ -648,6 +654,20 @@ check_job_outcomes() {
     error=${error##*"$script_name: "}
     report_check "$service" start '' "the job could not start now: ${error/; nothing was changed/}"
   fi
+}
+
+# Reports the check `duration`. Runs never overlap, so one that hangs suppresses all later ones.
+check_run_duration() {
+  local hours message=''
+  if [[ $run_state == running ]]; then
+    seconds_since "${container[${id_of[$service]}.started]}"
+    hours=$((REPLY / 3600))
+    if ((hours >= max_run_hours)) && was_due_since "$((EPOCHSECONDS - REPLY))"; then
+      message="the present run has lasted $hours h, so the next one has not started. If it hangs, end it with"
+      message+=" \`docker stop $service\` on its host, and set the job's \`timeout\`"
+    fi
+  fi
+  report_check "$service" duration '' "$message"
 }
 
 # Exits if a precondition of --run does not hold.
@@ -1082,7 +1102,7 @@ print_next_run() {
 was_due_since() {
   local since installed due now
   unit_file timer
-  installed=$(stat --format=%Y -- "$REPLY")
+  installed=$(stat --format=%Y -- "$REPLY" 2>/dev/null) || return 1
   since=$(($1 > installed ? $1 : installed))
   printf -v now '%(%s)T' -1
   while read -r due; do

@@ -5672,15 +5672,16 @@ add_runtime_file service/settings.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The values and the functions that the script of a service or a job provides, with their defaults.
 
-service=''       # the name of the service and of its container
-job=''           # once, scheduled or manual; empty for a service
-hosts=()         # the hosts that run it
-former_hosts=()  # the hosts that were removed from it
-ready_port=''    # the port that accepts connections once the service is up; may be empty
-settle_seconds=3 # the uptime after which a container without a health check counts as healthy
-completes=''     # `yes` if it runs once, so that it may exit with status 0
-networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
-init_env=()      # the variables that the image reads only when it initializes its data
+service=''        # the name of the service and of its container
+job=''            # once, scheduled or manual; empty for a service
+hosts=()          # the hosts that run it
+former_hosts=()   # the hosts that were removed from it
+ready_port=''     # the port that accepts connections once the service is up; may be empty
+settle_seconds=3  # the uptime after which a container without a health check counts as healthy
+shares_volumes='' # `yes` if its surge container may write to the same volumes
+completes=''      # `yes` if it runs once, so that it may exit with status 0
+networks=()       # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
+init_env=()       # the variables that the image reads only when it initializes its data
 
 guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
 
@@ -5984,7 +5985,7 @@ surge_ports=() # "PORT CONTAINER_PORT SURGE_PORT" for each published TCP port
 
 promoted_id='' # the surge container that this run promotes, if any
 
-# Implements --surge. It does nothing unless a running container is about to stop, and has no data.
+# Implements --surge. It does nothing unless a running container is about to stop, and may overlap.
 start_surge() {
   local id
   begin_changes
@@ -5992,7 +5993,7 @@ start_surge() {
   decide
   require_safe_start
   id=${id_of[$service]-}
-  if [[ $action == replace || $action == restart ]] && is_running "$id" && [[ -z ${container[$id.mounts]} ]]; then
+  if [[ $action == replace || $action == restart ]] && is_running "$id" && may_overlap "$id"; then
     trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
     prepare_surge
     run_surge_container || die "$failed" "the existing container was not changed"
@@ -6001,6 +6002,9 @@ start_surge() {
   fi
   print_report service "$service"
 }
+
+# may_overlap ID: tests whether an inspected container has no data, or may share it.
+may_overlap() { [[ -z ${container[$1.mounts]} || -n $shares_volumes ]]; }
 
 prepare_surge() {
   local kind
@@ -6011,6 +6015,7 @@ prepare_surge() {
     remove_copies .next
     next_surge_number
     surge_flags=("${plain_flags[@]}" "--label=org.herdc.surge=$REPLY")
+    anonymous_mount_flags anonymous_volumes surge_flags
     return 0
   fi
 
