@@ -338,10 +338,10 @@ void check_single_instance(const Model& model, DiagnosticSink& sink) {
 void check_batched_state(const Model& model, DiagnosticSink& sink) {
   using enum model::Replication::Mode;
   for (const auto service : all<ServiceView>(model)) {
-    if (!service.upgrade().batch_size()) continue;
+    const auto size = service.upgrade().batch_size();
+    if (!size || size.text() == "1") continue;  // which is the default, also in a block with other fields
     const auto report = [&](std::string_view reason) -> auto& {
-      return sink
-          .report(catalog::stateful_batch, service.upgrade().batch_size().span(), service->path, reason)
+      return sink.report(catalog::stateful_batch, size.span(), service->path, reason)
           .with_hint("remove `batch_size`, so that one host is updated at a time");
     };
     const auto replication = model::replication_of(model, *service);

@@ -196,7 +196,8 @@ class Compose(Import):
                     "cache": {"image": "nginx:1", "container_name": "Shop_Cache"},
                     "web": {"image": "nginx:1", "labels": {"traefik.docker.network": "shop_back"}, **network}}
         result = self.compose(services, networks={"back": {"name": "shop_back"}})
-        self.assertRegex(result.out, r"(?s)Shop_Cache.*as an alias.*Lost:\n[^\n]*network: the network shop_back[^\n]*\n\n")
+        self.assertRegex(result.out,
+                         r"(?s)Shop_Cache.*as an alias.*Lost:\n[^\n]*network: the network shop_back[^\n]*\n\n")
         self.assertNotIn("container_name", result.out)
         for text in "service shop-db", 'aliases = ["db"]', 'aliases = ["Shop_Cache"]', 'aliases = ["shop-web-1"]':
             self.assertIn(text, self.source())

@@ -23,7 +23,7 @@ image notes-image {
   dockerfile = "notes/Dockerfile"
   hermetic   = true
 
-  allow HERD6028 because "the tests copy the host's Python"
+  allow HERD6050 because "the tests copy the host's Python"
 }
 
 volume data { host_path = "/srv/notes" }
