@@ -2814,10 +2814,11 @@ for option in "$@"; do
   esac
 done
 
-state_root=${HERD_ROOT-}/var/lib/herd
-kept_logs=$state_root/logs/${wanted%% *}/$service
+owners=${HERD_ROOT-}/var/lib/herd/owners
+all_logs=${HERD_ROOT-}/var/lib/herd/logs
+kept_logs=$all_logs/${wanted%% *}/$service
 
-for claim in "$state_root"/owners/*/services/"$service"; do
+for claim in "$owners"/*/services/"$service"; do
   if [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$wanted" ]; then
     echo "$service on this host belongs to another deployment: $owner" >&2
     exit 2
@@ -2842,9 +2843,9 @@ fi
 print_kept_logs() {
   # shellcheck disable=SC2016 # the shell that reads the directory expands these
   set -- sh -c 'cat -- "$0"/* 2>/dev/null; :' "$kept_logs"
-  if [ ! -d "$state_root/logs" ]; then
+  if [ ! -d "$all_logs" ]; then
     return 0
-  elif [ -x "$state_root/logs" ]; then
+  elif [ -x "$all_logs" ]; then
     "$@"
   elif ! sudo -n "$@" 2>/dev/null; then
     echo "the logs of previous containers are left out, because they need root or sudo without a password" >&2
@@ -2876,7 +2877,7 @@ print_present_run() { docker container inspect --format '{{.Id}} {{.State.Starte
 
 # await_next_run: waits until `run` is outdated, and updates it. Fails once the service has left this host.
 await_next_run() {
-  while [ -e "$state_root/owners/${wanted%% *}/services/$service" ]; do
+  while [ -e "$owners/${wanted%% *}/services/$service" ]; do
     if next=$(print_present_run) && [ "$next" != "$run" ]; then
       run=$next
       return 0
