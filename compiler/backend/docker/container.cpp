@@ -123,8 +123,9 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   if (service.network().is_set()) container.network_span = service.network().span();
   if (service.read_only().is_set()) container.read_only_span = service.read_only().span();
   container.ready_span = service.ready().span();
-  if (const auto field = service.upgrade().share_volumes(); field.is_true())
+  if (const auto field = service.upgrade().share_volumes(); field.is_true()) {
     container.shares_volumes = field.span();
+  }
   if (service.completes().is_true()) container.completes = service.completes().span();
   // The service of a proxy has no `ready`, because its image has a health check.
   if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;

@@ -21,11 +21,11 @@ for option in "$@"; do
   esac
 done
 
-owners=${HERD_ROOT-}/var/lib/herd/owners
+own_claim=${HERD_ROOT-}/var/lib/herd/owners/${wanted%% *}/services/$service
 all_logs=${HERD_ROOT-}/var/lib/herd/logs
 kept_logs=$all_logs/${wanted%% *}/$service
 
-for claim in "$owners"/*/services/"$service"; do
+for claim in "${HERD_ROOT-}"/var/lib/herd/owners/*/services/"$service"; do
   if [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$wanted" ]; then
     echo "$service on this host belongs to another deployment: $owner" >&2
     exit 2
@@ -84,7 +84,7 @@ print_present_run() { docker container inspect --format '{{.Id}} {{.State.Starte
 
 # await_next_run: waits until `run` is outdated, and updates it. Fails once the service has left this host.
 await_next_run() {
-  while [ -e "$owners/${wanted%% *}/services/$service" ]; do
+  while [ -e "$own_claim" ]; do
     if next=$(print_present_run) && [ "$next" != "$run" ]; then
       run=$next
       return 0
