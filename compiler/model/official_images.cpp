@@ -157,4 +157,19 @@ bool is_database(const Model& model, const Declaration& workload) {
   return declared_database(model, workload).is_true() || official_database(model, workload);
 }
 
+bool may_be_database(const Model& model, const Declaration& workload) {
+  if (const auto declared = declared_database(model, workload); declared.exists()) return declared.is_true();
+  const auto lineage = image_lineage(model, workload);
+  if (lineage.empty()) return false;
+  if (look_up_root(model, model[lineage.back()])) return true;
+
+  const auto* settings = settings_of(model, lineage.back());
+  return std::ranges::any_of(all_facts(), [&](const DatabaseFacts& facts) {
+    if (facts.data_path.empty()) return false;
+    const auto is_data = [&](const std::string& volume) { return is_within(volume, facts.data_path); };
+    return data_mount(Workload(workload), facts).exists() ||
+           (settings != nullptr && std::ranges::any_of(settings->volumes, is_data));
+  });
+}
+
 }  // namespace herdc::model

@@ -42,4 +42,8 @@ bool has_configured_replicas(const Declaration& workload, const DatabaseFacts& f
 /// Returns whether an image of `workload` declares a database, or else whether it has an `official_database`.
 bool is_database(const Model& model, const Declaration& workload);
 
+/// Returns whether there is any sign of a database, even one that `is_database` does not accept: an official
+/// image that may be a cache, or a mount or a `VOLUME` at a `data_path`. `database = false` overrides these.
+bool may_be_database(const Model& model, const Declaration& workload);
+
 }  // namespace herdc::model

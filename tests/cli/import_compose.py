@@ -225,6 +225,8 @@ services:
         result = self.compose("services: {web: {image: 'nginx:1', volumes: ['./data:/data']}}")
         self.assertIn(f'let directory = "{self.directory}"', self.source())
         self.assertNotIn("Copy before", result.out)
+        result = self.run_import("compose", "compose.yaml", "--hosts", "s1=10.0.0.1,s2=10.0.0.2", "-o", "b/a.herd")
+        self.assertIn(f"data: to {self.directory}/data on each host", result.out)
 
 
 if __name__ == "__main__":

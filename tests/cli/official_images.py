@@ -94,6 +94,18 @@ service db {{ image = {image}, on = {on}, memory = 1GiB, cpus = 1, {fields} }}
                 script = next(self.directory.glob("generated/*/core/db.sh")).read_text()
                 self.assertRegex(script, f"(?s)(?=.*data_versions)(?=.*password_change=.{command})")
 
+    def test_any_sign_of_a_database_prevents_shared_volumes(self):
+        shared = "upgrade { share_volumes = true }, "
+        for image, fields in [('"acme/postgres:17"', 'mounts { "/var/lib/postgresql/data" = data }'),
+                              ('"acme/postgres:17"', 'mounts { "/data/db" = data }'), ('"redis:17"', "")]:
+            self.assertIn("error[HERD4220]", self.findings(image, shared + fields))
+        self.assertNotIn("error", self.findings('"acme/postgres:17"', shared + MOUNT))
+
+        lock = json.loads((self.directory / "herd.lock").read_text())
+        lock["verdicts"][f"docker.io/acme/postgres@{DIGEST}"]["linux/amd64"]["settings"] = {"volumes": ["/data/db"]}
+        self.write("herd.lock", json.dumps(lock))
+        self.assertIn("error[HERD4220]", self.findings('"acme/postgres:17"', shared + MOUNT))
+
     def test_a_client_of_a_database_is_none(self):
         for fields in [f'{MOUNT}, env {{ POSTGRES_PASSWORD = key }}', 'mounts { "/var/lib/postgresql" = data }',
                        'mounts { "/var/lib/mysql" = { volume = data, read_only = true } }, env { MYSQL_USER = "a" }']:

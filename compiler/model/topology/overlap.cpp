@@ -39,6 +39,7 @@ std::string overlap_blocker(const model::Model& model, model::ServiceView servic
 
 std::string sharing_blocker(const model::Model& model, model::ServiceView service) {
   if (model::is_database(model, *service)) return "it is a database";
+  if (model::may_be_database(model, *service)) return "it has the image or the data directory of a database";
   if (model::replication_of(model, *service).mode == model::Replication::Mode::replicated) {
     return "each instance is a member of a \"replicated\" service";
   }

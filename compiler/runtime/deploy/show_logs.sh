@@ -69,9 +69,7 @@ print_existing_lines() {
   fi
   present_lines=$(docker "$@" 2>&1)
   status=$?
-  if [ -n "$present_lines" ]; then
-    lines=$((lines - $(printf '%s\n' "$present_lines" | wc -l)))
-  fi
+  lines=$((lines - $(printf '%s\n' "$present_lines" | grep -ac '^[0-9]'))) # without Docker's messages
   if [ "$lines" -gt 0 ]; then
     print_kept_logs | tail -n "$lines"
   fi

@@ -81,7 +81,7 @@ Expression ServiceConverter::host_path_of(const std::string& path) {
 
   const auto& variable = context_.directories.at(directory);
   const auto rest = path.substr(directory.size() - 1);
-  if (context_.settings.is_local || context_.settings.inspect(path).type.empty()) {
+  if (!context_.settings.has_other_hosts || context_.settings.inspect(path).type.empty()) {
     draft_.approximate(relative(path), fmt::format("it is in `{}` on each host", variable.text()));
   } else {
     const auto advice = fmt::format("to {}{} on each host, with its owners and modes", on_host, rest);

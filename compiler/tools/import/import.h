@@ -50,7 +50,8 @@ struct LocalFile {
 struct ComposeSettings {
   std::string directory;  ///< the absolute path of the new project, with a final slash
   std::function<LocalFile(const std::string& path)> inspect;
-  bool is_local = true;          ///< whether this machine is one of the hosts
+  bool is_local = true;  ///< whether this machine is one of the hosts
+  bool has_other_hosts = false;
   bool converts_routes = false;  ///< whether a proxy replaces Traefik
 };
 

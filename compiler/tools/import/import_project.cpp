@@ -96,6 +96,7 @@ class ProjectImporter {
     return {.directory = (std::filesystem::absolute(project_.root) / "").lexically_normal(),
             .inspect = [&](const auto& path) { return inspect_file(path, project_, inputs, environment_); },
             .is_local = is_local,
+            .has_other_hosts = !is_local || request_.hosts.size() > 1,
             .converts_routes = request_.converts_routes};
   }
 

@@ -2814,11 +2814,11 @@ for option in "$@"; do
   esac
 done
 
-owners=${HERD_ROOT-}/var/lib/herd/owners
+own_claim=${HERD_ROOT-}/var/lib/herd/owners/${wanted%% *}/services/$service
 all_logs=${HERD_ROOT-}/var/lib/herd/logs
 kept_logs=$all_logs/${wanted%% *}/$service
 
-for claim in "$owners"/*/services/"$service"; do
+for claim in "${HERD_ROOT-}"/var/lib/herd/owners/*/services/"$service"; do
   if [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$wanted" ]; then
     echo "$service on this host belongs to another deployment: $owner" >&2
     exit 2
@@ -2862,9 +2862,7 @@ print_existing_lines() {
   fi
   present_lines=$(docker "$@" 2>&1)
   status=$?
-  if [ -n "$present_lines" ]; then
-    lines=$((lines - $(printf '%s\n' "$present_lines" | wc -l)))
-  fi
+  lines=$((lines - $(printf '%s\n' "$present_lines" | grep -ac '^[0-9]'))) # without Docker's messages
   if [ "$lines" -gt 0 ]; then
     print_kept_logs | tail -n "$lines"
   fi
@@ -2877,7 +2875,7 @@ print_present_run() { docker container inspect --format '{{.Id}} {{.State.Starte
 
 # await_next_run: waits until `run` is outdated, and updates it. Fails once the service has left this host.
 await_next_run() {
-  while [ -e "$owners/${wanted%% *}/services/$service" ]; do
+  while [ -e "$own_claim" ]; do
     if next=$(print_present_run) && [ "$next" != "$run" ]; then
       run=$next
       return 0
