@@ -76,6 +76,7 @@ END
 }
 
 @test "forks share Docker's data directory until dockerd restarts, but no setting that a reload changes" {
+  docker fake info DockerRootDir /data/docker
   run_bash docker/client 'share_docker_settings "$FAKE"
     for pid in 7 7 8; do
       echo "$pid" >"$dockerd_pid_file"
