@@ -3,7 +3,7 @@
 # conda-forge into the tests' cache, or into the user's own cache if that one is not writable.
 #
 #   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig |
-#                  docker-compose | act | gitea | check-jsonschema | ansible-newest
+#                  coredns | docker-compose | act | gitea | check-jsonschema | ansible-newest
 #
 # Exit status: 0 on success, 77 if neither the program nor micromamba is installed, and 2 for other errors.
 set -euo pipefail
@@ -20,7 +20,7 @@ case $program in
   ansible-newest) name=ansible-2.20 packages=(ansible-core=2.20 python=3.14) ;;
   act) name=act packages=(act=0.2.87) ;;
   gitea) name=gitea packages=(gitea=1.25.5) ;;
-  etcd | actionlint | rclone | docker-compose | check-jsonschema) name=$program packages=("$program") ;;
+  etcd | coredns | actionlint | rclone | docker-compose | check-jsonschema) name=$program packages=("$program") ;;
   *) printf 'tests/conda.sh: unknown program %s\n' "$program" >&2 && exit 2 ;;
 esac
 

@@ -118,7 +118,7 @@ void check_setting_values(const Model& model, DiagnosticSink& sink) {
 
 /// Users of `docker cp` write `to = "/etc/web/web.conf"`, but `config.to` names a directory.
 void check_config_directory(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model)) {
+  for (const auto service : all<Workload>(model)) {
     const auto config = service.config();
     const auto to = config.to();
     if (!to) continue;

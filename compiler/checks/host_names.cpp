@@ -33,7 +33,9 @@ std::string port_mentioned_in(std::string_view text, Workload target) {
 
 std::string address_hint(Workload target, std::string_view text) {
   if (target.is_app()) {
-    return "tasks move between agents; add a `proxy` with a `route` to get a stable address";
+    const auto port = target.ports().empty() ? "NAME" : port_mentioned_in(text, target);
+    return fmt::format("tasks move between hosts; use `{}.ports.{}.endpoint` to get a stable address",
+                       target->path, port);
   }
   if (target.ports().empty()) return fmt::format("use `{}.hosts` to get its host names", target->path);
   return fmt::format("use `{}.ports.{}.endpoints` to get its address on each host", target->path,

@@ -40,7 +40,7 @@ void report_private_port(PortView port, ServiceView target, Span span, const std
 void check_admitted(const Model& model, PortView port, const std::vector<HostId>& hosts,
                     const Declaration& client, Span span, DiagnosticSink& sink) {
   for (const auto host : hosts_outside(hosts, model.hosts_of(port->owner))) {
-    if (topology::admits(port, model.hosts[host])) continue;
+    if (topology::admits(port.allow_from(), model.hosts[host])) continue;
     sink.report(
             catalog::unreachable_service, span, client.path, model[port->owner].path,
             fmt::format("port `{}` does not allow connections from `{}`", port->key, model.hosts[host].name))
@@ -159,8 +159,9 @@ class LinkCheck {
   bool is_reachable(PortView port) const {
     const auto elsewhere = hosts_outside(remote_, model_.hosts_of(model_.id_of(target_)));
     return published_number(port) == port.listen().optional() && is_on_host_addresses(port) &&
-           std::ranges::all_of(elsewhere,
-                               [&](HostId host) { return topology::admits(port, model_.hosts[host]); });
+           std::ranges::all_of(elsewhere, [&](HostId host) {
+             return topology::admits(port.allow_from(), model_.hosts[host]);
+           });
   }
 
   /// Describes the containers of the client in which the name leads to host addresses.

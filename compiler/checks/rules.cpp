@@ -34,6 +34,7 @@ std::span<const topology::Rule> rules() {
       {.name = "health-port", .run = check_health_ports, .superseded_by = catalog::wrong_localhost_port.code},
       {"host-name", check_host_names},
       {"link", check_links},
+      {"app-client", check_app_clients},
       {"docker-bridge", check_docker_bridge},
       {"encryption", check_encryption},
       {"encrypted-virtual-address", check_encrypted_virtual_addresses},

@@ -84,6 +84,9 @@ RuleFunction check_joining_members;
 // host_names.cpp
 RuleFunction check_host_names;
 
+// app_clients.cpp
+RuleFunction check_app_clients;
+
 // reachability.cpp
 RuleFunction check_links;
 RuleFunction check_public_ports;

@@ -1,11 +1,16 @@
 #include "compiler/images/config_entries.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
+#include <map>
 
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/images/steps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/support/base/file_system.h"
+#include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::image {
@@ -20,7 +25,7 @@ class EntryCollector {
   std::optional<ConfigEntries> collect() && {
     if (!check_fields() || !check_job_paths()) return std::nullopt;
     collect_entries();
-    if (!check_directory_is_used()) return std::nullopt;
+    if (!check_directory_is_used() || !check_app_paths()) return std::nullopt;
     for (const auto& entry : result_.entries) {
       for (const auto content : entry.content.variants()) check_content(entry, content);
     }
@@ -58,6 +63,44 @@ class EntryCollector {
       }
     }
     return is_valid;
+  }
+
+  /// Checks the paths of an app's files. Each is mounted by itself, and on Marathon it also becomes a path in
+  /// the generated directory.
+  bool check_app_paths() const {
+    const auto app = model::as<model::AppView>(owner_);
+    if (!app) return true;
+    std::set<std::string> earlier;  // in lowercase, like a file system that ignores case
+    bool is_valid = true;
+    for (const auto& entry : result_.entries) {
+      auto problem = artifact::validate_path(entry.target.substr(1));
+      if (problem.empty()) problem = path_conflict(app, entry.target, earlier);
+      earlier.insert(to_lower(entry.target));
+      if (problem.empty()) continue;
+      sink_.report(catalog::config_file, entry.span, entry.subject, problem);
+      is_valid = false;
+    }
+    return is_valid;
+  }
+
+  /// Returns the reason why `target` cannot be mounted, or "".
+  static std::string path_conflict(model::AppView app, const std::string& target,
+                                   const std::set<std::string>& earlier) {
+    if (app.mounts().contains(target) || app.tmpfs().contains(target)) return "a mount has the same path";
+    if (!app.secrets().empty() && with_slash(target).starts_with("/run/secrets/")) {
+      return "/run/secrets is reserved for `secrets`";
+    }
+    const auto path = to_lower(target);
+    if (earlier.contains(path)) return "another file has the same name";
+    if (const auto next = earlier.lower_bound(path + "/");
+        next != earlier.end() && next->starts_with(path + "/")) {
+      return "a directory has the same name";
+    }
+    for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
+      if (earlier.contains(path.substr(0, slash)))
+        return fmt::format("`{}` is a file", target.substr(0, slash));
+    }
+    return "";
   }
 
   void collect_entries() {
@@ -123,6 +166,44 @@ class EntryCollector {
 std::optional<ConfigEntries> config_entries(const model::Model& model, model::ConfigView config,
                                             const model::Declaration& owner, DiagnosticSink& sink) {
   return EntryCollector(model, config, owner, sink).collect();
+}
+
+artifact::Artifact content_file(std::string path, model::Typed<std::string> content, Span hosts) {
+  artifact::Artifact file{std::move(path), "", false, *content, {}};
+  const auto& lines = content.raw()->lines;
+  const auto count = static_cast<std::size_t>(std::ranges::count(*content, '\n')) +
+                     (content->empty() || content->ends_with('\n') ? 0 : 1);
+  for (std::size_t line = 0; line < count; ++line) {
+    if (lines != nullptr) {
+      file.origins.add(std::array{lines->at(line), content.span().without_provenance(), hosts});
+    } else {
+      file.origins.add(std::array{content.span(), hosts});
+    }
+  }
+  return file;
+}
+
+std::string digest_of(const std::vector<ConfigEntry>& entries) {
+  constexpr std::size_t digits = 12;
+  std::map<std::string_view, const ConfigEntry*> by_path;
+  for (const auto& entry : entries) by_path.emplace(entry.target, &entry);
+  Sha256 digest;
+  for (const auto& [path, entry] : by_path) {
+    digest.update(fmt::format("{} {} {}\n", sha256(entry->bytes()), entry->is_executable(), path));
+  }
+  return digest.finish().substr(0, digits);
+}
+
+std::vector<Span> origins_of(model::ConfigView config, const std::vector<ConfigEntry>& entries) {
+  std::vector origins{config.span(), config.to().span()};
+  for (const auto& entry : entries) {
+    const auto* file = entry.source;
+    origins.push_back(entry.span);
+    origins.push_back(file == nullptr
+                          ? entry.content.span()
+                          : Span{file->source, 0, static_cast<std::uint32_t>(file->bytes.size())});
+  }
+  return origins;
 }
 
 }  // namespace herdc::image

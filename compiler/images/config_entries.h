@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/formats/artifact/tree.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"
 
@@ -17,6 +18,10 @@ struct ConfigEntry {
   Span span;
   const model::InputFile* source = nullptr;
   model::PerHostView<model::Typed<std::string>> content = {};
+
+  /// Returns the contents, or "" if they differ between hosts.
+  std::string bytes() const { return source != nullptr ? source->bytes : content.uniform().value_or(""); }
+  bool is_executable() const { return source != nullptr && source->executable; }
 };
 
 struct ConfigEntries {
@@ -33,5 +38,14 @@ inline std::string with_slash(const std::string& directory) {
 /// returns std::nullopt if there is no file, or if `to` is missing or unused.
 std::optional<ConfigEntries> config_entries(const model::Model& model, model::ConfigView config,
                                             const model::Declaration& owner, DiagnosticSink& sink);
+
+/// Returns a file with the string `content`. Each line is attributed to its origin and to `hosts`.
+artifact::Artifact content_file(std::string path, model::Typed<std::string> content, Span hosts = {});
+
+/// Returns 12 hexadecimal digits that identify the paths, the modes and the contents of the files of an app.
+std::string digest_of(const std::vector<ConfigEntry>& entries);
+
+/// Returns the spans that determine `digest_of(entries)`.
+std::vector<Span> origins_of(model::ConfigView config, const std::vector<ConfigEntry>& entries);
 
 }  // namespace herdc::image

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -88,12 +89,22 @@ struct Edge {
   Span name_use{};
 };
 
-/// A use of the name, the hosts or a port of a service or a proxy, with which a process can connect to it.
+/// A use of the name, the hosts or a port of a service or a proxy, or of an `AppAddress`, with which a
+/// process can connect to it.
 struct AddressUse {
   DeclId from, to;
   std::string port;  ///< The name of the port; empty if the expression reads none.
   Span span;
 };
+
+/// The address at which clients reach a port of an app, wherever its tasks run.
+struct AppAddress {
+  DeclId provider;  ///< The proxy that listens on it, or the `kubernetes` block that names it.
+  std::set<std::string> endpoints;  ///< Each "HOST:PORT" that the source reads.
+  Value allow_from;                 ///< The networks that the proxy admits; `none` for all.
+};
+/// By app and port name.
+using AppAddresses = std::map<std::pair<DeclId, std::string>, AppAddress>;
 
 /// A project file that is copied into the output.
 struct InputFile {
@@ -210,6 +221,7 @@ struct Model {
   std::vector<Edge> edges;               ///< Sorted and unique.
   std::vector<Edge> outside_edges;       ///< Edges that start in another cluster.
   std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/access.h.
+  AppAddresses app_addresses;            ///< Those that the source reads, in all clusters.
   DeclId cluster;
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.

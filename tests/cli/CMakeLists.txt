@@ -21,6 +21,8 @@ herdc_cli_tests(
   agents_alias
   allowed_instances
   ancestry
+  app_addresses
+  app_config
   app_support
   as_posted
   audit
@@ -64,6 +66,7 @@ herdc_cli_tests(
   logs
   many_apps
   marathon_apps
+  members
   networking
   noise
   nomad_clients

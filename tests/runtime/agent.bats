@@ -17,7 +17,7 @@ agent() { run_bash 'agent/address agent/private_files' "pool=cows; set_program a
 # provision ENTRIES [CODE]: installs the entries, after running CODE, and prints the report.
 provision() {
   agent "private_entries=($1); export HERD_SECRETS=$FAKE/secrets; ${2-:}; start_reports
-    read_private_entries; install_app_secrets; install_agent_files; conclude \$result"
+    read_private_entries; install_app_files; install_agent_files; conclude \$result"
 }
 
 check_address() { # ADDRESS ROUTES STATUS TEXT
@@ -89,6 +89,45 @@ END
   provision "web '' other '' ''" 'enable_join; leave_out_apps'
   assert_status 0
   refute_file "$private"
+}
+
+# install_config DIGEST TEXT [CODE]: installs one version of the two files of the app `web`.
+install_config() {
+  write_file "$FAKE/pool/apps/web/etc/web.conf" "$2"
+  write_file "$FAKE/pool/apps/web/hook" "#!/bin/sh"
+  provision '' "tree=$FAKE/pool; ${3-:}
+    app_files=(web $1 /etc/web.conf 0444 ''  web $1 /hook 0555 ops1  far $1 /file 0444 ops2)"
+}
+
+@test "each version of an app's config has its own directory, which stays while the app has a config" {
+  local config=$private/apps/web/config
+  install_config 1111 one 'enable_join; leave_out_apps'
+  refute_file "$private"
+
+  install_config 1111 one
+  assert_equal "$(stat -c %a "$config/1111/etc/web.conf" "$config/1111/hook" | xargs)" '444 555'
+  refute_file "$private/apps/far"
+
+  # The scheduler replaces the older task, and may roll back to its files.
+  write_file "$HERD_ROOT/proc/7/stat" "7 (executor) S$(printf ' 0%.0s' {1..20})"
+  printf 'MESOS_EXECUTOR_ID=web.0123abcd-1\0' >"$HERD_ROOT/proc/7/environ"
+  install_config 2222 two 'select_app web'
+  install_config 2222 two enable_prune
+  assert_output '"action":"keep"'
+  refute_output restarts removals
+  assert_file "$config/1111/etc/web.conf" one
+  assert_file "$config/2222/etc/web.conf" two
+
+  write_file "$config/2222/etc/web.conf" edited
+  install_config 2222 two
+  assert_output '"restarts":["web"]'
+  assert_file "$config/2222/etc/web.conf" two
+
+  provision ''
+  assert_output "remove: $config"
+  assert_file "$config/2222/etc/web.conf" two
+  provision '' enable_prune
+  refute_file "$private/apps/web"
 }
 
 @test "an app is restarted for a new secret, and keeps an unused one until --prune" {

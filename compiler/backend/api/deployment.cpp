@@ -305,7 +305,9 @@ class DeploymentBuilder {
 
       const model::ServiceView view(model_[service.id]);
       for (const auto& [name, port] : view.ports()) {
-        const auto is_admitted = [&](auto host) { return topology::admits(port, model_.hosts[host]); };
+        const auto is_admitted = [&](auto host) {
+          return topology::admits(port.allow_from(), model_.hosts[host]);
+        };
         const auto number = topology::reachable_number(port);
         if (number && port.protocol() == "tcp" && !topology::is_private(port) && !port.address() &&
             std::ranges::all_of(hosts, is_admitted)) {

@@ -17,6 +17,14 @@ constexpr schema::FieldId host_only_fields[] = {
     schema::field::job::after_start, schema::field::job::host_links, schema::field::secret::mount_as,
     schema::field::secret::owner, schema::field::secret::mode};
 
+/// The fields of `config` that no scheduler can honour, because it starts new tasks for changed files.
+constexpr FieldSupport unsupported_config_fields[] = {
+    {schema::field::config::validate, Fidelity::unsupported,
+     "remove the field, and let the program fail at startup if its files are invalid"},
+    {schema::field::config::reload, Fidelity::unsupported, "remove the field; a change replaces the tasks"},
+    {schema::field::config::reloaded_secrets, Fidelity::unsupported,
+     "remove the field; a change replaces the tasks"}};
+
 /// Searches apps and jobs for the fields that one engine does not support.
 class SupportCheck {
  public:
@@ -90,6 +98,9 @@ FieldSupport support_of(const Engine& engine, schema::FieldId id) {
   if (const auto found = std::ranges::find(engine.support, id, &FieldSupport::field);
       found != engine.support.end()) {
     return *found;
+  }
+  for (const auto& entry : unsupported_config_fields) {
+    if (entry.field == id) return entry;
   }
   if (std::ranges::count(host_only_fields, id) > 0) {
     return {id, Fidelity::unsupported, "remove the field; only services and jobs on hosts support it"};

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/formats/artifact/tree.h"
@@ -19,22 +18,6 @@ constexpr std::string_view per_host_part = ".hosts/{host}/";
 
 using image::ConfigEntry;
 using image::with_slash;
-
-/// Returns a file with the string `content`. Each line is attributed to its origin and to `hosts`.
-artifact::Artifact content_file(std::string path, model::Typed<std::string> content, Span hosts) {
-  artifact::Artifact file{std::move(path), "", false, *content, {}};
-  const auto& lines = content.raw()->lines;
-  const auto count = static_cast<std::size_t>(std::ranges::count(*content, '\n')) +
-                     (content->empty() || content->ends_with('\n') ? 0 : 1);
-  for (std::size_t line = 0; line < count; ++line) {
-    if (lines != nullptr) {
-      file.origins.add(std::array{lines->at(line), content.span().without_provenance(), hosts});
-    } else {
-      file.origins.add(std::array{content.span(), hosts});
-    }
-  }
-  return file;
-}
 
 /// A builder for the files and mounts of one `config`.
 class ConfigBuilder {
@@ -120,7 +103,7 @@ class ConfigBuilder {
   void add_content(const std::string& path, const ConfigEntry& entry, model::Typed<std::string> content) {
     // A file that varies exists once for each host.
     const auto hosts = entry.content.varies() ? builder_.service().on().span() : Span{};
-    builder_.container.contents.push_back(content_file(path, content, hosts));
+    builder_.container.contents.push_back(image::content_file(path, content, hosts));
   }
 
   ContainerBuilder& builder_;

@@ -187,7 +187,7 @@ bool has_only_internal_networks(const ContainerBuilder& builder) {
 bool is_open_to_peers(const ContainerBuilder& builder, PortView port) {
   return port.protocol() == "tcp" && !port.address() && !topology::is_private(port) &&
          std::ranges::all_of(builder.hosts(), [&](model::HostId host) {
-           return topology::admits(port, builder.model().hosts[host]);
+           return topology::admits(port.allow_from(), builder.model().hosts[host]);
          });
 }
 

@@ -166,10 +166,6 @@ Document literal(const Builder& builder, std::string_view value, Span span) {
   return Document::string(std::move(escaped), span);
 }
 
-std::string dns_label(std::string_view name) {
-  return replace_all(replace_all(name, "_", "-"), ".", "-");
-}
-
 void check_key(const Builder& builder, const std::string& key, Span span) {
   static const Regex valid(
       R"(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[[:alnum:]]([-\w.]{0,61}[[:alnum:]])?)");

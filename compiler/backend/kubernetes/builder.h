@@ -9,6 +9,7 @@
 #include "compiler/formats/artifact/document.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"
 
@@ -16,6 +17,7 @@
 namespace herdc::kubernetes {
 
 using artifact::Document;
+using topology::dns_label;
 
 inline constexpr std::string_view engine_name = "kubernetes";
 
@@ -145,8 +147,6 @@ Document quantity(model::Bytes size, Span span);
 /// Reports a NUL byte.
 Document literal(const Builder& builder, std::string_view value, Span span);
 
-/// Converts a name of herdc to a DNS label by replacing `_` and `.`.
-std::string dns_label(std::string_view name);
 /// Reports an error unless `key` is a valid key of a label or an annotation.
 void check_key(const Builder& builder, const std::string& key, Span span);
 

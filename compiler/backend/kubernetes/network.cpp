@@ -26,11 +26,11 @@ std::vector<Port> numbered_ports(model::AppView app) {
   for (const auto& [name, port] : app.ports()) {
     all_origins.insert(all_origins.end(), {port.span(), fixed_pod_port(port).span()});
   }
-  const auto numbers = topology::pod_ports(app);
+  const auto numbers = topology::pod_ports(app.ports());
   std::vector<Port> ports;
   for (const auto& [name, port] : app.ports().in_written_order()) {
     const auto fixed = fixed_pod_port(port);
-    ports.push_back({port, dns_label(name), numbers[ports.size()],
+    ports.push_back({port, dns_label(name), numbers.at(name),
                      fixed ? std::vector{port.span(), fixed.span()} : all_origins});
   }
   return ports;

@@ -19,6 +19,8 @@ constexpr std::string_view shared_processes =
     "the pod's pause process reaps zombies, and signals go directly to the program";
 constexpr std::string_view safe_sysctls =
     "the nodes must allow those that Kubernetes does not consider safe, such as `net.core.somaxconn`";
+constexpr std::string_view config_files =
+    "the files must be UTF-8 and fit into a ConfigMap; `to` does not hide the image's files";
 constexpr std::string_view node_labels = "attributes are node labels; `spread` skips nodes without the label";
 
 constexpr auto support = std::to_array<backend::FieldSupport>({
@@ -39,6 +41,7 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
     {field::app::args},
     {field::app::user, approximate, numeric_user},
     {field::app::secrets},
+    {field::app::config, approximate, config_files},
     {field::app::health},
     {field::app::upgrade, approximate, "an app with a persistent volume always replaces one pod at a time"},
     {field::app::constraints, approximate,
@@ -79,8 +82,7 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
     {field::job::user, approximate, numeric_user},
     {field::job::workdir},
     {field::job::secrets},
-    {field::job::config, approximate,
-     "the files must be UTF-8 and fit into a ConfigMap; `to` does not hide the image's files"},
+    {field::job::config, approximate, config_files},
     {field::job::log, unsupported, node_setting},
     {field::job::pids, unsupported, node_setting},
     {field::job::stop_timeout},
@@ -124,9 +126,6 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
      "use a volume with a `size`, or mount an existing claim in `kubernetes`"},
     {field::secret::marathon, unsupported, "use a secret without `marathon`"},
     {field::tmpfs::exec, approximate, "programs in the directory can always be executed"},
-    {field::config::validate, unsupported, "validate the files in the job itself"},
-    {field::config::reload, unsupported, "remove the field"},
-    {field::config::reloaded_secrets, unsupported, "remove the field"},
     {field::app_readiness::statuses, unsupported,
      "remove the field; every status from 200 to 399 means ready"},
 });

@@ -130,10 +130,19 @@ std::string config_key(const std::string& path) {
   return key;
 }
 
+/// The ConfigMap of an app has the digest of its files in its name. A change thus replaces the pods, and
+/// those of the previous revision keep their own files. launch.sh deletes it when no revision uses it any
+/// more.
+Document config_map_name(const Builder& builder, const std::vector<image::ConfigEntry>& entries) {
+  if (builder.job) return builder.name_with();
+  return with_origins(builder.name_with("-config-" + image::digest_of(entries)),
+                      image::origins_of(builder.app.config(), entries));
+}
+
 void build_config_files(Builder& builder) {
-  const auto config = builder.job.config();
+  const auto config = builder.workload.config();
   if (!config) return;
-  auto files = image::config_entries(builder.model, config, *builder.job, builder.sink);
+  auto files = image::config_entries(builder.model, config, builder.model[builder.id], builder.sink);
   if (!files) return;
   const auto is_secret = [](const image::ConfigEntry& entry) {
     return model::is_template(entry.content.uniform());
@@ -152,10 +161,12 @@ void build_config_files(Builder& builder) {
   std::erase_if(files->entries, is_secret);
   if (files->entries.empty()) return;
   auto object = builder.new_object("v1", "ConfigMap", config.span());
+  const auto object_name = config_map_name(builder, files->entries);
+  put(object, "metadata.name", object_name);
   auto& data = object.object_at("data", config.span());
   const auto name = text("herdc-config", config.span());
   auto& volume = add_volume(builder, name).object_at("configMap", name.span);
-  volume.put("name", builder.name_with());
+  volume.put("name", object_name);
   std::size_t size = 0;
   for (const auto& entry : files->entries) {
     const std::vector origins{entry.span, config.to().span()};
@@ -174,7 +185,7 @@ void build_config_files(Builder& builder) {
     auto& item = append(volume, "items", with_origins(Document::object(entry.span), origins));
     item.put("key", key);
     item.put("path", key);
-    if (entry.source != nullptr && entry.source->executable) {
+    if (entry.is_executable()) {
       item.put("mode", Document::integer(0755, entry.span));
     }
     mount_file(builder, name, entry.target, key);

@@ -117,7 +117,7 @@ void check_without_image(const AppBuilder& builder) {
        {field::app::args, field::app::mounts, field::app::log, field::app::pids, field::app::stop_signal,
         field::app::ulimits, field::app::shm_size, field::app::capabilities, field::app::read_only,
         field::app::tmpfs, field::app::init, field::app::sysctls, field::app::swap, field::app::secrets,
-        field::app::containerizer, field::app::force_pull}) {
+        field::app::config, field::app::containerizer, field::app::force_pull}) {
     if (const model::AnyView value(builder.app()->find(id));
         value && !(value.as_list() && value.as_list().empty())) {
       builder.sink()
@@ -309,8 +309,9 @@ Document constraint(const AppBuilder& builder, const topology::Constraint& rule)
 std::optional<Document> deployed_constraint(const AppBuilder& builder) {
   const auto& support = builder.cluster().deployed_attribute;
   const auto uses = topology::secret_uses(builder.model(), builder.app());
-  if (uses.empty() || !support.is_supported) return std::nullopt;
-  auto entry = Document::array(uses.front().span);
+  const auto config = builder.app().config();
+  if ((uses.empty() && !config) || !support.is_supported) return std::nullopt;
+  auto entry = Document::array(uses.empty() ? config.span() : uses.front().span);
   entry.extra_origins = support.origins;
   for (const auto* word : {backend::deployed_attribute, "LIKE", backend::deployed_value}) {
     entry.add(Document::string(word, entry.span));
@@ -424,6 +425,7 @@ AppBuilder build_app(const ClusterContext& cluster, model::DeclId app, Diagnosti
   build_volumes(builder);
   build_env(builder);
   build_secrets(builder);
+  build_config_files(builder);
   build_fetch(builder);
   build_labels(builder);
   build_health_checks(builder);

@@ -99,6 +99,7 @@ void put_flag(Document& object, std::string name, model::Typed<bool> flag);
 void build_ports(AppBuilder& builder);
 void build_volumes(AppBuilder& builder);
 void build_secrets(AppBuilder& builder);
+void build_config_files(AppBuilder& builder);
 void build_fetch(AppBuilder& builder);
 void build_health_checks(AppBuilder& builder);
 void build_readiness_check(AppBuilder& builder);

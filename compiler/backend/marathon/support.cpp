@@ -43,6 +43,8 @@ constexpr backend::FieldSupport supported_fields[] = {
     {field::app::swap},
     {field::app::marathon},
     {field::app::secrets},
+    {field::app::config, Fidelity::approximate,
+     "the files are installed on the agents, and each is mounted by itself, so `to` hides nothing"},
     {field::app::containerizer},
     {field::app::force_pull},
     {field::app::gpus},

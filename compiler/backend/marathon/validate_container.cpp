@@ -95,7 +95,7 @@ void check_parameters(const AppBuilder& builder) {
   for (const auto& parameter : builder.document.array_at("container.docker.parameters")) {
     const auto* key = parameter.find("key");
     if (key == nullptr || key->as_string() == nullptr) continue;
-    if (!parameter.is_default) check_parameter(builder, *key);  // the default one passes the app's secrets
+    if (!parameter.is_default) check_parameter(builder, *key);  // the default ones are herdc's own
     const bool once = std::find(repeatable_options.begin(), repeatable_options.end(), *key->as_string()) ==
                       repeatable_options.end();
     if (const auto [first, is_new] = seen.emplace(*key->as_string(), key->span); once && !is_new) {
@@ -301,7 +301,7 @@ void check_uri(const AppBuilder& builder, const Document& uri) {
 /// Applies the restrictions on `host_path` to the raw volumes in `marathon { … }`.
 void check_host_path(const AppBuilder& builder, const Document& volume) {
   const auto* path = volume.find("hostPath");
-  if (path == nullptr || path->as_string() == nullptr) return;
+  if (path == nullptr || path->as_string() == nullptr || volume.is_default) return;
   if (*path->as_string() == topology::secret_directory(builder.app()) + "/secrets") return;
   if (!model::exposes_host(*path->as_string(), volume.string_at("mode") != "RO")) return;
   builder.sink()

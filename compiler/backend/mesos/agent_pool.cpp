@@ -143,6 +143,7 @@ class PoolBuilder {
     if (!has_invalid_flag_) check_combinations(result_, target_, sink_);
     check_variables();
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
+    add_app_files();
     add_logins();
     result_.pool_support = backend::deployed_attribute_support(model_, pool_);
     result_.cluster_support = backend::deployed_attribute_support(model_);
@@ -150,6 +151,20 @@ class PoolBuilder {
   }
 
  private:
+  void add_app_files() {
+    for (const auto& delivery : topology::secret_deliveries(model_)) {
+      const auto app = delivery.app;
+      if (delivery.pool != model_.id_of(*pool_) || !app || !app->valid || !app.config()) continue;
+      DiagnosticSink reported_by_marathon;
+      AppFiles files{.app = app->name,
+                     .config = backend::app_config(model_, app, reported_by_marathon),
+                     .hosts = {},
+                     .origins = delivery.origins};
+      for (const auto host : delivery.hosts) files.hosts.push_back(model_.hosts[host].name);
+      result_.app_files.push_back(std::move(files));
+    }
+  }
+
   void read_target(model::TargetsView targets) {
     target_ = {parse_version(targets.mesos().value_or("1.11")), uses_clusterd(model_, pool_)};
     result_.targets_span = targets.span();

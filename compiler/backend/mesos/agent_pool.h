@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "compiler/backend/api/agent_files.h"
+#include "compiler/backend/api/app_config.h"
 #include "compiler/backend/api/deployed_agents.h"
 #include "compiler/backend/mesos/flag_table.h"
 #include "compiler/formats/artifact/lines.h"
@@ -52,6 +53,14 @@ struct MasterAddress {
   std::vector<Span> origins;
 };
 
+/// The `config` of an app that some agents of a pool can run.
+struct AppFiles {
+  std::string app;
+  backend::AppConfig config;
+  std::vector<std::string> hosts;  ///< empty for all hosts of the pool
+  std::vector<Span> origins;       ///< of `app` and `hosts`
+};
+
 /// The complete configuration of the agents of one `slaves` declaration.
 struct AgentPool {
   std::string cluster;
@@ -67,6 +76,7 @@ struct AgentPool {
   std::vector<AgentHost> hosts;
   std::optional<Package> package;
   std::vector<backend::PrivateEntry> private_entries;
+  std::vector<AppFiles> app_files;
   backend::AttributeSupport pool_support;     ///< whether its agents get `backend::deployed_attribute`
   backend::AttributeSupport cluster_support;  ///< whether apps require it
   artifact::Lines logins{{}};                 ///< see `runtime::login_table`

@@ -31,6 +31,7 @@ class PoolEmitter {
       add_setting("etc/" + agents_.program + "/", setting);
     }
     if (agents_.package && agents_.package->key != nullptr) add_key(*agents_.package);
+    for (const auto& files : agents_.app_files) add_app_files(files);
     put(directory_ + "provision.sh", provision_script(agents_), true);
   }
 
@@ -48,6 +49,20 @@ class PoolEmitter {
   void add_key(const Package& package) {
     const auto path = directory_ + package.key_file;
     tree_.add(artifact::copy(path, owner_, false, sources_, package.key->source, package.key_span));
+  }
+
+  void add_app_files(const AppFiles& files) {
+    for (const auto& file : files.config.files) {
+      const auto path = directory_ + "apps/" + files.app + file.target;
+      if (file.source != nullptr) {
+        tree_.add(
+            artifact::copy(path, owner_, file.is_executable(), sources_, file.source->source, file.span));
+      } else {
+        auto generated = image::content_file(path, file.content.uniform());
+        generated.owner = owner_;
+        tree_.add(std::move(generated));
+      }
+    }
   }
 
   const AgentPool& agents_;

@@ -67,6 +67,11 @@ std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& ho
                                            agents.pool_support.origins));
   }
   backend::add_private_properties(agents.private_entries, host.name, properties);
+  for (const auto& files : agents.app_files) {
+    if (!files.hosts.empty() && std::ranges::count(files.hosts, host.name) == 0) continue;
+    properties.push_back(backend::property("config of " + files.app, files.config.digest,
+                                           backend::Effect::update_in_place, files.config.origins));
+  }
   return properties;
 }
 

@@ -46,7 +46,7 @@ void add_deployed_attribute(artifact::Lines& lines, const AgentPool& agents) {
   const auto attribute = fmt::format("{}:{}", backend::deployed_attribute, backend::deployed_value);
   lines.add("").add(
       "# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with "
-      "secrets need it.");
+      "files need it.");
   lines.add("deployed_attribute=" + literal(agents.pool_support.is_supported ? attribute : ""),
             agents.pool_support.origins);
   lines.add("apps_require_attribute=" + literal(agents.cluster_support.is_supported ? "yes" : ""),
@@ -64,6 +64,24 @@ void add_package(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("package_sha256=" + literal(package.sha256), package.span);
   lines.add("package_key=" + literal(package.key_file),
             {package.span, package.key_span, agents.targets_span});
+}
+
+void add_app_files(artifact::Lines& lines, const AgentPool& agents) {
+  if (agents.app_files.empty()) return;
+  lines.add("").add(
+      "# The files in apps/APP: app, digest of all its files, path, mode, and hosts (empty for all).");
+  lines.add("app_files=(");
+  for (const auto& [app, config, hosts, app_origins] : agents.app_files) {
+    auto origins = config.origins;
+    origins.insert(origins.end(), app_origins.begin(), app_origins.end());
+    for (const auto& file : config.files) {
+      const auto* mode = file.is_executable() ? "0555" : "0444";
+      lines.add(fmt::format("  {} {} {} {} {}", literal(app), literal(config.digest), literal(file.target),
+                            mode, literal(join(hosts, " "))),
+                origins);
+    }
+  }
+  lines.add(")");
 }
 
 void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t position) {
@@ -110,6 +128,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_deployed_attribute(lines, agents);
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
+  add_app_files(lines, agents);
   lines.append(agents.logins);
   add_table(lines, agents);
   lines.add("").add("provision_main \"$@\"");

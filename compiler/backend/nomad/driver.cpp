@@ -59,9 +59,10 @@ void put_host_command(JobBuilder& builder) {
   const auto report = [&](Span span, std::string_view what) {
     builder.sink.report(catalog::needs_image, span, what, app->name).with_hint("set `image`");
   };
-  for (const auto id : {field::app::mounts, field::app::pids, field::app::ulimits, field::app::shm_size,
-                        field::app::capabilities, field::app::read_only, field::app::tmpfs, field::app::init,
-                        field::app::sysctls, field::app::secrets, field::app::force_pull}) {
+  for (const auto id :
+       {field::app::mounts, field::app::pids, field::app::ulimits, field::app::shm_size,
+        field::app::capabilities, field::app::read_only, field::app::tmpfs, field::app::init,
+        field::app::sysctls, field::app::secrets, field::app::config, field::app::force_pull}) {
     if (const model::AnyView value(app->find(id)); value && !(value.as_list() && value.as_list().empty())) {
       report(value.span(), schema::info(id).name);
     }
@@ -159,14 +160,14 @@ void put_job_options(JobBuilder& builder) {
 
 /// Writes each file of `config` with a template that has no actions, and mounts it.
 void put_config_files(JobBuilder& builder) {
-  const auto config = builder.job.config();
+  const auto config = builder.workload.config();
   if (!config) return;
   const auto files = image::config_entries(builder.model, config, builder.declaration, builder.sink);
   if (!files) return;
   for (const auto& entry : files->entries) {
     const auto span = entry.span;
     const auto* source = entry.source;
-    const auto content = source ? source->bytes : entry.content.uniform().value_or("");
+    const auto content = entry.bytes();
     const bool is_secret = model::is_template(entry.content.uniform());
     const auto path = (is_secret ? "secrets/config" : "local/config") + entry.target;
     if (utf8::first_invalid(content) || path.find("${") != std::string::npos) {
@@ -183,7 +184,7 @@ void put_config_files(JobBuilder& builder) {
                           : text(content.empty() ? "{{``}}" : replace_all(content, "{{", "{{`{{`}}"), span);
     if (is_secret) file.put("ChangeMode", text("noop", span));
     put_members(file, "DestPath", text(path, span), "EmbeddedTmpl", std::move(body), "Perms",
-                text(source && source->executable ? "0555" : "0444", span));
+                text(entry.is_executable() ? "0555" : "0444", span));
     append(builder.task, "Templates", std::move(file));
     auto mount = record(span, "type", text("bind", span), "source", literal(path, span), "target",
                         literal(entry.target, span), "readonly", Document::boolean(true, span));

@@ -14,6 +14,8 @@ namespace field = schema::field;
 constexpr std::string_view on_a_host = "remove the field, or run the job on a host: `on = \"HOST\"`";
 constexpr std::string_view only_services = "remove the field, or run the program as a `service`";
 constexpr std::string_view only_mesos = "remove the field, which applies only to Mesos";
+constexpr std::string_view config_files =
+    "each file is mounted by itself, so `to` hides nothing; files must be UTF-8";
 constexpr std::string_view cpu_shares =
     "one CPU is 1000 MHz; a task can use more while the client has idle CPUs";
 constexpr std::string_view labels = "become the job's `Meta`";
@@ -43,6 +45,7 @@ constexpr FieldSupport support[] = {
     {field::app::args},
     {field::app::user},
     {field::app::secrets},
+    {field::app::config, approximate, config_files},
     {field::app::health},
     {field::app::health_checks},
     {field::app::readiness},
@@ -89,8 +92,7 @@ constexpr FieldSupport support[] = {
     {field::job::user},
     {field::job::workdir},
     {field::job::secrets},
-    {field::job::config, approximate,
-     "each file is mounted by itself, so `to` hides nothing; files must be UTF-8"},
+    {field::job::config, approximate, config_files},
     {field::job::log, approximate, log_sizes},
     {field::job::pids},
     {field::job::stop_timeout},
@@ -137,9 +139,6 @@ constexpr FieldSupport support[] = {
     {field::volume::disk, unsupported, only_mesos},
     {field::volume::max_size, unsupported, only_mesos},
     {field::volume::requires_mount, unsupported, only_services},
-    {field::config::validate, unsupported, "validate the files in the job itself"},
-    {field::config::reload, unsupported, "remove the field"},
-    {field::config::reloaded_secrets, unsupported, "remove the field"},
     {field::secret::marathon, unsupported, "use a secret without `marathon`"},
     {field::external_volume::size, unsupported, "pass the size in `options`"},
     {field::external_volume::shared, approximate, "is not enforced"},

@@ -109,6 +109,11 @@ EvalResult record_attribute(Evaluator& ev, const Value& whole, const std::string
   const bool is_port = record.shape == schema::BlockType::port;
   const bool has_name =
       is_port && record.owner.valid() && ev.instance(record.owner).kind() == schema::BlockType::service;
+  const bool is_of_app =
+      is_port && record.owner.valid() && ev.instance(record.owner).kind() == schema::BlockType::app;
+  if (is_of_app && (name == "endpoint" || name == "endpoints")) {
+    return app_endpoint(ev, model::PortView(whole), name == "endpoints", span, frame);
+  }
   if (has_name && !check_private_port(ev, model::PortView(whole), name, span, frame)) return std::nullopt;
   // For other readers, the Docker backend reports this; it skips a service that has a missing value.
   if (has_name && name.starts_with("endpoint") && frame.instance == record.owner &&
@@ -130,7 +135,7 @@ EvalResult record_attribute(Evaluator& ev, const Value& whole, const std::string
   }
   auto names = schema::field_names(record.shape);
   if (is_port) names.emplace_back("endpoints");
-  if (has_name) names.emplace_back("endpoint");
+  if (has_name || is_of_app) names.emplace_back("endpoint");
   return report_unknown_member(ev, fmt::format("a {}", schema::info(record.shape).name), name, names, span,
                                frame);
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "compiler/frontend/eval/evaluator.h"
+#include "compiler/model/views.h"
 
 namespace herdc::sema {
 
@@ -20,5 +21,9 @@ EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame
 /// empty result.
 EvalResult report_unknown_member(Evaluator& ev, std::string_view object, const std::string& name,
                                  const std::vector<std::string>& candidates, Span span, const Frame& frame);
+
+/// Evaluates the `endpoint` of an app's port, or with `as_list` its `endpoints`. That is the listener of the
+/// first proxy that has one for the port, or else the app's Service on Kubernetes. Reports what is missing.
+EvalResult app_endpoint(Evaluator& ev, model::PortView port, bool as_list, Span span, const Frame& frame);
 
 }  // namespace herdc::sema

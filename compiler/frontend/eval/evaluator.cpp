@@ -125,7 +125,7 @@ void Evaluator::inherit_start_order(const std::vector<Read>& reads) {
     return;
   }
   for (const auto& read : reads) {
-    if (read.target.valid() && schema::hosts_field(instances_[read.target].kind())) {
+    if (read.target.valid() && (read.port || schema::hosts_field(instances_[read.target].kind()))) {
       context_.dependencies->reads.push_back(
           {read.target, read.unordered || context_.unordered, read.span, read.uses_name, read.port});
     }

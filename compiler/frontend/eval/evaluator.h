@@ -48,7 +48,8 @@ using Emitted = std::map<std::string, EmittedFile, std::less<>>;
 struct FeatureState {
   /// The `host.ordinal` numbers of each service that reads them.
   std::map<DeclId, model::Ordinals> ordinals;
-  std::set<std::string> dns_names;  ///< of the hosts that are given by name
+  std::set<std::string> dns_names;    ///< of the hosts that are given by name
+  model::AppAddresses app_addresses;  ///< those that have been read
   /// The spans of the ordinals in herd.lock. Loaded only if provenance is recorded.
   std::optional<OrdinalSpans> ordinal_spans;
   /// The strings from data files that each string literal was compared with.
@@ -87,8 +88,8 @@ class Evaluator {
   void record_address_use(DeclId target, Span span, const std::string& port = {});
   /// Records that the current value varies by host.
   void record_varying();
-  /// Records those of another instance's `reads` that refer to services or machines. They affect the start
-  /// order even if they are indirect.
+  /// Records those of another instance's `reads` that refer to services, machines or addresses. They affect
+  /// the start order and the access even if they are indirect.
   void inherit_start_order(const std::vector<Read>& reads);
 
   /// Reports a diagnostic. If `frame` is in a component or change, adds notes that name the instance.

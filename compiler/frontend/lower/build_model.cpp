@@ -122,6 +122,7 @@ Model build_model(Evaluator& ev) {
   if (!ev.instances().clusters().empty()) model.cluster = ev.instances().clusters().front();
   add_input_files(ev, model);
   select_schedulers(ev, model);
+  model.app_addresses = ev.features().app_addresses;
   add_edges(ev, model);
   add_hosts(ev, model);
   mark_used_declarations(model);

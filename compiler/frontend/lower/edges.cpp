@@ -47,8 +47,9 @@ bool configures_process(schema::FieldId field) {
 
 /// Returns whether the field can make a container connect to an address.
 bool can_hold_address(schema::FieldId field) {
-  constexpr std::array<std::string_view, 7> names = {"drift_check", "leader_check", "extra_hosts", "dns",
-                                                     "route",       "tls",          "haproxy"};
+  constexpr auto names =
+      std::to_array<std::string_view>({"drift_check", "leader_check", "extra_hosts", "dns", "route", "tls",
+                                       "haproxy", "cmd", "health_checks", "marathon", "nomad", "kubernetes"});
   return configures_process(field) || std::ranges::count(names, schema::info(field).name) > 0;
 }
 
@@ -144,6 +145,8 @@ class EdgeBuilder {
     const auto add_use = [&](schema::FieldId field, const Read& read) {
       if (read.target != from && can_hold_address(field) && seen.emplace(read.target, *read.port).second) {
         model_.address_uses.push_back({from, read.target, *read.port, read.span});
+        // The address of an app may have come through the output of a third declaration.
+        if (model_[read.target].kind == BlockType::app) add({from, read.target, EdgeKind::reads, read.span});
       }
     };
     for_each_field_read(ev_.instance(from), add_use, true);

@@ -323,7 +323,8 @@ class MatrixBuilder {
     }
   }
 
-  /// The parts of a scheduler connect to each other and to the agents. So do the clients of an app.
+  /// The parts of a scheduler connect to each other and to the agents. So do the clients of an app,
+  /// unless they use its address.
   void add_schedulers(DeclId id) {
     if (const auto role = ServiceView(model_[id]).provides()) {
       grant_agents(role.span());
@@ -332,7 +333,8 @@ class MatrixBuilder {
       }
     }
     for (const auto& edge : model_.edges) {
-      if (edge.from == id && model_[edge.to].kind == BlockType::app) grant_agents(edge.span);
+      if (edge.from != id || model_[edge.to].kind != BlockType::app) continue;
+      if (std::ranges::count(uses_[id], edge.to, &model::AddressUse::to) == 0) grant_agents(edge.span);
     }
   }
 

@@ -76,8 +76,8 @@ std::optional<AgentPort> agent_port(const model::Model& model, const model::Decl
   return AgentPort{number.value_or(5051), flag.span(), "mesos-"};
 }
 
-bool admits(model::PortView port, const model::Host& host) {
-  return !is_restricted(port.allow_from()) || std::ranges::any_of(port.allow_from(), [&](auto network) {
+bool admits(Clients allow_from, const model::Host& host) {
+  return !is_restricted(allow_from) || std::ranges::any_of(allow_from, [&](auto network) {
     return *network == cluster_clients || is_in_network(host.address, *network);
   });
 }

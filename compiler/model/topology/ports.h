@@ -42,8 +42,8 @@ struct AgentPort {
 std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,
                                     model::HostId host);
 
-/// Returns whether the port's `allow_from` lets `host`, a host of the cluster, connect.
-bool admits(model::PortView port, const model::Host& host);
+/// Returns whether an `allow_from` lets `host`, a host of the cluster, connect.
+bool admits(Clients allow_from, const model::Host& host);
 
 /// Returns whether an IPv4 address is outside the private, shared, loopback and link-local networks.
 /// Source: RFC 1918, RFC 6598 and RFC 6890.

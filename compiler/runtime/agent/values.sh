@@ -5,6 +5,7 @@ pool=''
 program='' # the name of the agent's service
 masters=()
 private_entries=()
+app_files=()
 package_name='' package_version='' package_url='' package_sha256=''
 
 tree='' # slaves/POOL in the generated directory

@@ -16,6 +16,7 @@
 #include "compiler/model/stored_secrets.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
@@ -154,7 +155,7 @@ class Generator {
       add_dependencies(unit, service);
       add_volumes(unit, i, service);
       if (container.configuration) add_config(unit, i, *container.configuration, proxy, service);
-      if (unit.hosts.empty() && unit.job.config()) add_job_config(unit, service);
+      if (unit.hosts.empty() && unit.view.config()) add_task_config(unit, service);
       add_secrets(unit, i, proxy, service);
       if (i == 0) publish(unit, unit.proxy ? proxy.urls : urls_of(unit), service);
       const auto inherited = image::inherited_check(model_, input_.images, *unit.view);
@@ -232,7 +233,7 @@ class Generator {
       // The name of its Service. The other schedulers give an app no name.
       if (model::engine_with(model_, *unit.view, &schema::EngineTraits::has_task_network)) {
         append(service.object_at("networks", {}).object_at("default", {}), "aliases",
-               literal(replace_all(replace_all(unit.view->name, "_", "-"), ".", "-")));
+               literal(topology::dns_label(unit.view->name)));
       }
       return;
     }
@@ -344,15 +345,15 @@ class Generator {
     }
   }
 
-  /// Mounts each file of a job separately, as Nomad and Kubernetes do.
-  void add_job_config(const Unit& unit, Document& service) {
+  /// Mounts each file of an app or a job separately, as the schedulers do.
+  void add_task_config(const Unit& unit, Document& service) {
     DiagnosticSink reported_earlier;
-    const auto config = image::config_entries(model_, unit.job.config(), *unit.job, reported_earlier);
+    const auto config = image::config_entries(model_, unit.view.config(), model_[unit.id], reported_earlier);
     ConfigFiles files;
     for (const auto& entry : config.value().entries) {
       const auto name = entry.target.substr(1);
-      const auto bytes = entry.source ? entry.source->bytes : entry.content.uniform().value_or("");
-      files[name] = {localize_file(unit, name, bytes), entry.source && entry.source->executable};
+      const auto bytes = entry.bytes();
+      files[name] = {localize_file(unit, name, bytes), entry.is_executable()};
     }
     const auto directory = put_config(unit, files);
     for (const auto& [name, file] : files) {
@@ -427,7 +428,7 @@ class Generator {
         words[words.size() - args.size() + i] = exported("args", args[i]);
       }
     }
-    const auto config = unit.job ? unit.job.config() : model::as<model::ServiceView>(*unit.view).config();
+    const auto config = unit.view.config();
     for (const auto& [path, content] : config.content()) {
       if (!model::is_template(on_host(content))) continue;
       const auto text = localized(path, content), name = model::assembled_name(text);

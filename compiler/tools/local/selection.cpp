@@ -54,13 +54,12 @@ std::string_view word_at(std::string_view text, std::size_t at) {
 
 /// Returns the ports on which the containers listen. Other pods may rely on the numbers of Kubernetes.
 std::map<std::string, std::int64_t> port_numbers(const model::Model& model, model::Workload workload) {
-  const auto of_pod =
-      workload.is_app() && model::engine_with(model, *workload, &schema::EngineTraits::has_task_network)
-          ? topology::pod_ports(model::AppView(*workload))
-          : std::vector<std::int64_t>{};
+  if (workload.is_app() && model::engine_with(model, *workload, &schema::EngineTraits::has_task_network)) {
+    return topology::pod_ports(workload.ports());
+  }
   std::map<std::string, std::int64_t> numbers;
   for (const auto& [name, port] : workload.ports().in_written_order()) {
-    const auto assigned = of_pod.empty() ? first_assigned_port + std::ssize(numbers) : of_pod[numbers.size()];
+    const auto assigned = first_assigned_port + std::ssize(numbers);
     numbers.emplace(name, port.listen().value_or(port.host_port().value_or(assigned)));
   }
   return numbers;
@@ -91,6 +90,19 @@ Selection::Selection(const backend::Input& input)
   }
   // As in the launchers, the jobs of schedulers run after the apps.
   for (const auto id : model.of_kind(BlockType::job)) add(id);
+  add_app_addresses();
+}
+
+/// Lets the address of an app lead to its first task.
+void Selection::add_app_addresses() {
+  for (const auto& [port, address] : model.app_addresses) {
+    const auto& [app, name] = port;
+    const auto* unit = find(app);
+    if (unit == nullptr) continue;
+    for (const auto& endpoint : address.endpoints) {
+      app_addresses_[endpoint] = fmt::format("{}:{}", unit->containers.front(), unit->ports.at(name));
+    }
+  }
 }
 
 const Unit* Selection::find(DeclId id) const {
@@ -236,10 +248,15 @@ std::string Selection::localize(const Unit& unit, const std::string& setting, co
     const auto found = hosts_.find(word);
     auto size = std::max<std::size_t>(word.size(), 1);
     std::string replacement;
-    if (found != hosts_.end()) {
+    const auto rest = all.substr(at + size);
+    const auto port = rest.starts_with(':') ? word_at(rest, 1) : "";
+    const auto endpoint = all.substr(at, size + 1 + port.size());
+    if (const auto app = app_addresses_.find(endpoint); app != app_addresses_.end()) {
+      replacement = app->second;
+      size = endpoint.size();
+      note("The address of an app leads to its first task", fmt::format("{} ({})", unit.view->name, setting));
+    } else if (found != hosts_.end()) {
       const auto host = found->second;
-      const auto rest = all.substr(at + size);
-      const auto port = rest.starts_with(':') ? word_at(rest, 1) : "";
       const auto socket = sockets_.find({host, std::string(port)});
       const bool is_peer = unit.has_peers && !container_on(unit, host).empty();
       const bool is_network = rest.size() > 1 && rest[0] == '/' && is_digit(rest[1]);

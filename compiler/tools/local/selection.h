@@ -59,6 +59,7 @@ class Selection {
   void omit_infrastructure();
   void add(model::DeclId id);
   void add_sockets(const Unit& unit);
+  void add_app_addresses();
   const Unit* unit_on(const Unit& client, model::HostId host, bool is_own, std::string_view text) const;
 
   const backend::Input& input_;
@@ -69,6 +70,7 @@ class Selection {
   std::map<model::DeclId, std::size_t> positions_;
   std::map<std::string, model::HostId, std::less<>> hosts_;               ///< By name and by address.
   std::map<std::pair<model::HostId, std::string>, std::string> sockets_;  ///< "CONTAINER:PORT" by host port.
+  std::map<std::string, std::string, std::less<>> app_addresses_;         ///< The same, by an `AppAddress`.
 };
 
 }  // namespace herdc::local

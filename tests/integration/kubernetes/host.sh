@@ -65,6 +65,22 @@ END
   import_busybox herdc.test/pause:1
 }
 
+# Starts the cluster's DNS server on the node's address, and makes the pods use it.
+start_coredns() {
+  cat >Corefile <<END
+cluster.local {
+  bind $address
+  kubernetes cluster.local {
+    kubeconfig $KUBECONFIG test
+    noendpoints
+  }
+}
+END
+  start coredns coredns -conf Corefile
+  jq --arg address "$address" '. + {clusterDomain: "cluster.local", clusterDNS: [$address]}' kubelet.json >kubelet.new
+  mv kubelet.new kubelet.json
+}
+
 start_node() {
   local -a client=(--kubeconfig "$KUBECONFIG") only=(--leader-elect=false --secure-port 0)
   jq -n --arg socket "unix://$PWD/containerd.sock" '{
@@ -72,6 +88,9 @@ start_node() {
     cgroupDriver: "cgroupfs", resolvConf: "", failSwapOn: false, imageGCHighThresholdPercent: 100,
     evictionHard: {"nodefs.available": "0%", "imagefs.available": "0%"}, authorization: {mode: "AlwaysAllow"},
     authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}}' >kubelet.json
+  if [[ -x $WORK/bin/coredns ]]; then
+    start_coredns
+  fi
   start kube-controller-manager kube-controller-manager "${client[@]}" "${only[@]}" \
     --service-account-private-key-file accounts.key --root-ca-file certificates/apiserver.crt \
     --node-monitor-grace-period 10m

@@ -25,7 +25,8 @@ isolate_with_kubernetes() {
 
 # start_kubernetes api|node ADDRESS/BITS [OPTION…]: starts the virtual host `kube1`, and waits until it is ready. `api`
 # runs only etcd and the API server. `node` also runs pods, and has the label rack=a. The options are those of
-# machine.sh, such as --switch. $KUBECONFIG has the context `test`.
+# machine.sh, such as --switch. $KUBECONFIG has the context `test`. The pods have DNS if the test has put
+# `coredns` into $WORK/bin.
 start_kubernetes() {
   local directory=$WORK/kubernetes
   if [[ $1 != api ]]; then

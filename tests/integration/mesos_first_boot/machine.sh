@@ -5,7 +5,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 step=$1 WORK=$2
 readonly factual=$root/examples/factual/cluster.herd work_dir=/disk/ssd/mesos-slave-workdir
-readonly avoided='apps with secrets avoid this agent'
+readonly avoided='apps with secrets or files avoid this agent'
 readonly remove_apps='/^app web/,/^}/d; /^app postgis/,/^}/d; /route "web/d'
 readonly set_equal_policy='/^  flags {/a reconfiguration_policy = "equal"'
 export STATE=/tmp/state PATH=/tmp/bin:/usr/sbin:/usr/bin:/sbin:/bin

@@ -6,8 +6,10 @@ source "$scenarios/conformance/suite.sh"
 
 kubernetes=$("$root/tests/conda.sh" kube-apiserver)
 etcd=$("$root/tests/conda.sh" etcd)
+coredns=$("$root/tests/conda.sh" coredns)
 isolate_with_kubernetes "$kubernetes" "$etcd"
-machines=(ops100) agents=(kube1)
+cp "$coredns/coredns" "$WORK/bin"
+machines=(ops100) agents=(kube1) name_of_client=client.shop.svc
 start_machines
 start_kubernetes_node "$network.150"
 for disk in first second; do
@@ -31,3 +33,14 @@ assert_equal "the controllers that never replace an unreachable pod" "lone store
 assert_equal "the spread of web" kubernetes.io/hostname "$(kube get deployment web \
   --output \
   'jsonpath={..podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm.topologyKey}')"
+
+log "an earlier ConfigMap stays for as long as a revision mounts it"
+config_maps() { kube get configmaps --selector app.kubernetes.io/name=web --output json | jq -r '.items[].metadata.name'; }
+revisions() { kube get replicasets --selector app.kubernetes.io/name=web --output json; }
+mounted_maps() { revisions | jq -r '[.. | .configMap?.name? | values] | unique[]'; }
+assert_equal "the ConfigMaps of web" "$(mounted_maps)" "$(config_maps)"
+(($(config_maps | wc -l) > 1)) || fail "no earlier ConfigMap is left"
+# shellcheck disable=SC2046 # one word for each revision
+kube delete replicasets $(revisions | jq -r '.items[] | select(.spec.replicas == 0).metadata.name') >/dev/null
+expect 0 workstation herdc restart web
+assert_equal "the number of ConfigMaps of web" 1 "$(config_maps | wc -l)"

@@ -1,5 +1,6 @@
 # The program of all apps and jobs of suite.sh. Its process title, "probe NAME VERSION", lets the suite count instances.
 # An app answers with "VERSION,SECRET,ID", where ID identifies the data in /data. FAULT makes it a broken version.
+# /etc/probe/settings may hold "GREETING HOST:PORT". Then /call answers with the greeting and the page of that server.
 use IO::Socket::INET;
 
 my ($name, $version, $fault, $secret) = map { $_ // '' } @ENV{qw(NAME VERSION FAULT SECRET)};
@@ -12,6 +13,16 @@ if (-d '/data') {
   if (!-s '/data/id' && open my $file, '>', '/data/id') { syswrite $file, int rand 1e9 }
   open my $file, '<', '/data/id' or die "cannot read the data: $!";
   $id = <$file>;
+}
+my ($greeting, $peer) = ('', '');
+if (open my $file, '<', '/etc/probe/settings') { ($greeting, $peer) = split ' ', <$file> }
+$fault = 'error' if $greeting eq 'broken';
+
+sub call_peer {
+  my $connection = IO::Socket::INET->new($peer) or return "cannot connect to $peer: $@";
+  print $connection "GET / HTTP/1.1\r\nHost: peer\r\nConnection: close\r\n\r\n";
+  my $response = do { local $/; <$connection> };
+  return (split /\r\n\r\n/, $response, 2)[1];
 }
 
 sleep 3;
@@ -27,6 +38,7 @@ sub serve {
   alarm 5;
   my $request = do { local $/ = "\r\n\r\n"; <$client> } // exit;
   select undef, undef, undef, 1 if $request =~ m{^GET /slow};
+  $page = "$greeting $peer " . call_peer if $request =~ m{^GET /call};
   print $client "HTTP/1.1 $status\r\nConnection: close\r\nContent-Length: " . length($page) . "\r\n\r\n$page";
   exit;
 }

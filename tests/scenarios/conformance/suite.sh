@@ -3,9 +3,11 @@
 # The guarantees of docs/concepts/guarantees.md, tested through `herdc deploy` by what a user sees: responses under
 # load, data and running processes. An engine's scenario starts its machines, writes the declarations of the cluster,
 # and calls `test_guarantees`. It lists its agents in `agents`. The cases that need two of them are skipped if it has
-# only one.
+# only one. An engine that gives each app a DNS name sets `name_of_client` to that of the app `client`.
 
-get() { at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.com" "http://$(address_of ops100)/"; }
+get() { # APP [PATH]
+  at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.com" "http://$(address_of ops100)/${2-}"
+}
 serves() { [[ $(get "$1") == "$2" ]]; }
 
 # The virtual hosts are PID namespaces inside this one.
@@ -44,6 +46,38 @@ test_first_deployment() {
   start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops100)" web.example.com
   echo "$started" >"$WORK/load"
   wait_for 30 "a response" grep -q web1 "$requests"
+}
+
+calls() { [[ $(get web call) == "$1 client1,red," ]]; } # 'GREETING HOST:PORT'
+
+# `web` reads the address of `client` from its configuration file, and calls it.
+test_config_and_address() {
+  local address
+  address=$(address_of ops100):10001
+  # shellcheck disable=SC1003 # `\(` is the interpolation of herd
+  change cluster.herd 'instances = 2 }' \
+    'instances = 2, config { content { "/etc/probe/settings" = "hello \(client.ports.http.endpoint)" } } }'
+  if [[ -n ${name_of_client-} ]]; then
+    update
+    wait_for 60 "a call through the scheduler's name" calls "hello $name_of_client:8080"
+  fi
+  change cluster.herd 'proxy edge {' 'proxy edge {'$'\n''  route ":10001" { to = client.ports.http, interval = 2s }'
+  update
+  wait_for 60 "a call through the proxy" calls "hello $address"
+
+  log "a changed file causes a rolling update, and a broken one is rolled back"
+  change cluster.herd '"hello ' '"ciao '
+  update
+  wait_for 60 "the end of the old tasks" runs 2 web
+  calls "ciao $address" || fail "the changed file is not in use"
+  change cluster.herd '"ciao ' '"broken '
+  failed_update "The deployment stopped" --wait 30
+  wait_for 60 "the end of the broken tasks" runs 2 web
+  calls "ciao $address" || fail "the previous file is not in use"
+  change cluster.herd '"broken ' '"ciao '
+  update
+  assert_settled
+  assert_no_failed_request
 }
 
 assert_same_data() { wait_for 30 "the data of $1" serves store "$1,,$(<"$WORK/data-id")"; }
@@ -209,9 +243,9 @@ test_partition() {
 
 # test_guarantees [DEPLOY_OPTION…]
 test_guarantees() {
-  local name
+  local name cases='config_and_address update rollback scaling status_and_runs maintenance partition'
   deploy_options=("$@") requests=$WORK/monitor/requests
-  for name in first_deployment ${HERDC_GUARANTEES:-update rollback scaling status_and_runs maintenance partition}; do
+  for name in first_deployment ${HERDC_GUARANTEES:-$cases}; do
     [[ $name != @(maintenance|partition) ]] || ((${#agents[@]} > 1)) || continue
     log "=== ${name//_/ }"
     "test_$name"

@@ -94,11 +94,25 @@ engine_apply() {
   fi
 }
 
+# Deletes the ConfigMaps with earlier files of the app, unless a pod or a revision in its history still mounts them.
+delete_unused_files() {
+  local -a unused
+  holds owned --arg name "$name" 'any(declared_name == $name and holds_app_files)' || return 0
+  fetch_pods
+  query_names owned --arg name "$name" --slurpfile pods "$work/pods" --slurpfile desired "$work/desired" \
+    '[$pods, $desired | .. | .configMap?.name? | values] as $used
+      | .[] | select(declared_name == $name and holds_app_files and (.metadata.name | IN($used[]) | not))
+      | reference' >"$work/unused"
+  mapfile -t unused <"$work/unused"
+  delete "${unused[@]}"
+}
+
 engine_wait() {
   local -a stale
   if [[ $kind == app ]]; then
     await_healthy poll "$(workload_object)"
     mark_healthy
+    delete_unused_files
   fi
   if [[ $method == run ]]; then
     await_job "$(workload_object)"

@@ -7,6 +7,7 @@ def is_app: .kind | IN("Deployment", "StatefulSet");
 def marker:
   (.metadata.labels | select(.["app.kubernetes.io/managed-by"] == "herdc") | .["app.kubernetes.io/part-of"]) // "";
 def declared_name: .metadata.labels["app.kubernetes.io/name"];
+def holds_app_files: .kind == "ConfigMap" and (.metadata.name | test("-config-[0-9a-f]{12}$"));
 # Earlier launchers recorded only the count.
 def record: .metadata.annotations | {instances: .["herdc/instances"]} + (.["herdc/record"] | parse_record);
 def has_condition($type): any(.status.conditions[]?; .type == $type and .status == "True");

@@ -156,12 +156,13 @@ find_changes() {
   query result --slurpfile live "$work/live" kubernetes/changes.jq >"$work/changes"
 }
 
-# Writes the objects that the manifest no longer has to $work/stale.
+# Writes the objects that the manifest no longer has to $work/stale. Earlier files of an app are not among them,
+# because a rollback needs them; see delete_unused_files.
 find_stale() {
   query_names owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
     --arg logins "${registries[0]+secret/$instance.registry}" \
-    'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret, $logins] | .[]' \
-    >"$work/stale"
+    'map(select(declared_name == $name and (holds_app_files | not)) | reference)
+      - ($desired[0] | map(reference)) - [$secret, $logins] | .[]' >"$work/stale"
 }
 
 # Also writes the objects that must be deleted before the others are applied to $work/replaced.

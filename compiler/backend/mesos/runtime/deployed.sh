@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The attribute of an agent that has had a deployment. Apps with secrets require it, so --join leaves out both.
+# The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
+# out both.
 #
 # With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with a further attribute, but cannot
 # change or remove one. So the attribute is constant, and does not depend on the apps. The policy stays too, because the
@@ -8,7 +9,7 @@
 import agent/log agent/private_files agent/services agent/values common/messages common/this_host
 import mesos/differences mesos/values
 
-# Tests whether apps with secrets avoid this agent.
+# Tests whether apps with secrets or a `config` avoid this agent.
 is_avoided() { [[ -n $apps_require_attribute && ";${baseline[attributes]-};" != *";$deployed_attribute;"* ]]; }
 
 has_persistent_volumes() {
@@ -31,7 +32,7 @@ choose_deployed_attribute() {
 
 # Reports a running agent that lacks the attribute. --app cannot add it, so the app could not run here afterwards.
 report_if_avoided() {
-  local message='apps with secrets avoid this agent until it has had a deployment'
+  local message='apps with secrets or files avoid this agent until it has had a deployment'
   if ! is_avoided || ! is_active "$program"; then
     return 0
   elif [[ $mode == status ]]; then

@@ -16,7 +16,7 @@ Provision this host as a Mesos agent of cluster $cluster. The script is idempote
 
 It installs Mesos, applies the flags in etc/$program next to this script, and sets the agent's address from the route
 to the masters. The agent is restarted only if something changed. Changes that are incompatible with running tasks
-require --drained. It also installs the secrets of the agent and of the apps that it can run.
+require --drained. It also installs the agent's secrets, and the secrets and files of the apps that it can run.
 
 Options:
   --dry-run         Show what would be done
@@ -24,9 +24,9 @@ Options:
                     not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
-  --prune           Remove the secrets that no app on this agent uses any more
-  --app APP         Only install the secrets of APP, and leave the agent as it is
-  --join            Start a new agent without the secrets of apps, which avoid it until a run without this option;
+  --prune           Remove the secrets and files that no app on this agent uses any more
+  --app APP         Only install the secrets and files of APP, and leave the agent as it is
+  --join            Start a new agent without the files of apps, which avoid it until a run without this option;
                     exit with 3 if the agent must wait for a secret
   --wait SECONDS    Timeout for the agent to register with the masters; 0 skips that check
                     (default: $registration_seconds)
@@ -307,7 +307,7 @@ provision_main() {
   fi
   report_if_avoided
   read_private_entries
-  install_app_secrets
+  install_app_files
   if ((${#only_apps[@]} == 0)); then
     report_differences present
     if is_active "$program"; then

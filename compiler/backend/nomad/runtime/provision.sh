@@ -280,7 +280,7 @@ provision_main() {
     install_binary
     make_directories
     install_files
-    install_app_secrets
+    install_app_files
     install_unit
     if [[ -n $private_changed ]] || ! is_active nomad || { [[ $mode != status ]] && ! is_registered; }; then
       restart_client

@@ -50,7 +50,7 @@ std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
   std::optional<AppAgents> agents;
   for (const auto app : model::all_on<model::AppView>(model, "marathon")) {
     const auto uses = secret_uses(model, app);
-    if (uses.empty()) continue;
+    if (uses.empty() && !app.config()) continue;
     if (!agents) agents.emplace(model);
     std::map<model::DeclId, std::vector<model::HostId>> by_pool;
     for (const auto* agent : agents->of(app)) by_pool[agent->pool].push_back(agent->host);
@@ -59,6 +59,7 @@ std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
       auto& hosts = by_pool[id];
       if (hosts.empty()) continue;
       std::vector origins{app->span, app.name().span(), app.group().span(), app.constraints().span()};
+      if (app.config()) origins.push_back(app.config().span());
       if (app.placement()) origins.insert(origins.end(), {app.placement().span(), pool.attributes().span()});
       if (app.constraints() || app.placement() || app.gpus()) {
         origins.insert(origins.end(), {pool.hosts().span(), pool.flags().span()});

@@ -22,10 +22,11 @@ struct SecretUse {
 /// pool also uses the passwords of the registries that it pulls from.
 std::vector<SecretUse> secret_uses(const model::Model& model, const model::Declaration& owner);
 
-/// Returns the directory on the agents that holds the app's `secrets/` and its `environment` file.
+/// Returns the directory on the agents that holds the app's `secrets/`, `config/` and `environment`.
 std::string secret_directory(model::AppView app);
 
-/// The secrets that the agents of one pool need for one app, or for themselves.
+/// The secrets that the agents of one pool need for one app, or for themselves. An app with a `config` has a
+/// delivery even if it has no secret, and the same agents receive its files.
 struct SecretDelivery {
   model::DeclId pool;
   model::AppView app;  ///< absent for the pool's own secrets

@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "compiler/support/base/text.h"
+
 namespace herdc::topology {
 namespace {
 
@@ -13,15 +15,19 @@ void add_maps(model::AnyView value, std::vector<model::MapView<model::AnyView>>&
 
 }  // namespace
 
-std::vector<std::int64_t> pod_ports(model::AppView app) {
+std::string dns_label(std::string_view name) {
+  return replace_all(replace_all(name, "_", "-"), ".", "-");
+}
+
+std::map<std::string, std::int64_t> pod_ports(model::MapView<model::PortView> ports) {
   std::set<std::int64_t> taken;
-  for (const auto& [name, port] : app.ports()) taken.insert(fixed_pod_port(port).value_or(0));
-  std::vector<std::int64_t> numbers;
+  for (const auto& [name, port] : ports) taken.insert(fixed_pod_port(port).value_or(0));
+  std::map<std::string, std::int64_t> numbers;
   std::int64_t next = 8080;  // Each pod has its own address, so all apps can use the same numbers.
-  for (const auto& [name, port] : app.ports().in_written_order()) {
+  for (const auto& [name, port] : ports.in_written_order()) {
     while (taken.contains(next)) ++next;
     const auto fixed = fixed_pod_port(port);
-    numbers.push_back(fixed ? *fixed : next++);
+    numbers[name] = fixed ? *fixed : next++;
   }
   return numbers;
 }

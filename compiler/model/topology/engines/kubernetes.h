@@ -1,6 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "compiler/model/views.h"
@@ -11,9 +14,12 @@ namespace herdc::topology {
 /// declarations.
 std::vector<model::MapView<model::AnyView>> raw_kubernetes_maps(const model::Declaration& workload);
 
-/// Returns the numbers on which the pods of an app listen, in the order in which the ports are written. A
-/// port without `listen` and `host_port` gets the first free number from 8080.
-std::vector<std::int64_t> pod_ports(model::AppView app);
+/// Converts a name of herdc to a DNS label by replacing `_` and `.`.
+std::string dns_label(std::string_view name);
+
+/// Returns the numbers on which the pods of an app listen, by the names of its `ports`. A port without
+/// `listen` and `host_port` gets the first free number from 8080.
+std::map<std::string, std::int64_t> pod_ports(model::MapView<model::PortView> ports);
 
 /// Returns the number of a port in a pod, or an absent view if `pod_ports` assigns one.
 inline model::Typed<std::int64_t> fixed_pod_port(model::PortView port) {

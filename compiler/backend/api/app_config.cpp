@@ -1,0 +1,21 @@
+#include "compiler/backend/api/app_config.h"
+
+#include <fmt/format.h>
+
+#include "compiler/model/topology/engines/agent_secrets.h"
+
+namespace herdc::backend {
+
+AppConfig app_config(const model::Model& model, model::AppView app, DiagnosticSink& sink) {
+  auto found = app.config() ? image::config_entries(model, app.config(), *app, sink) : std::nullopt;
+  if (!found) return {};
+  return {.files = found->entries,
+          .digest = image::digest_of(found->entries),
+          .origins = image::origins_of(app.config(), found->entries)};
+}
+
+std::string path_on_agent(model::AppView app, const AppConfig& config, const image::ConfigEntry& file) {
+  return fmt::format("{}/config/{}{}", topology::secret_directory(app), config.digest, file.target);
+}
+
+}  // namespace herdc::backend

@@ -1,0 +1,135 @@
+// The rule about clients that cannot reach the address of an app. frontend/eval/app_addresses.cpp chooses it.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/workloads.h"
+
+namespace herdc::checks {
+namespace {
+
+/// Returns whether `allow_from` has the first and the last of the networks that Docker assigns first.
+/// Source: `default-address-pools` in the documentation of dockerd.
+bool admits_local_containers(topology::Clients allow_from) {
+  return std::ranges::all_of(std::array{"172.17.0.1", "172.31.0.1"}, [&](const char* address) {
+    model::Host gateway;
+    gateway.address = address;
+    return topology::admits(allow_from, gateway);
+  });
+}
+
+class AppClientCheck {
+ public:
+  AppClientCheck(const Model& model, const model::AddressUse& use, const Declaration& client,
+                 DiagnosticSink& sink)
+      : model_(model),
+        use_(use),
+        address_(model.app_addresses.at({use.to, use.port})),
+        client_(client),
+        sink_(sink) {}
+
+  void run() {
+    if (const auto kubernetes = model::as<model::KubernetesView>(model_[address_.provider])) {
+      check_runs_in(kubernetes);
+    } else {
+      check_is_admitted();
+    }
+  }
+
+ private:
+  diagnostics::Diagnostic& report(const std::string& reason) {
+    return sink_.report(catalog::unreachable_service, use_.span, client_.path, model_[use_.to].path, reason);
+  }
+
+  void check_runs_in(model::KubernetesView kubernetes) {
+    const auto is_same_cluster = [&](model::DeclId scheduler) {
+      const auto other = model::as<model::KubernetesView>(model_[scheduler]);
+      return other && other.context().optional() == kubernetes.context().optional();
+    };
+    const auto schedulers = model::schedulers_of(client_);
+    if (!schedulers.empty() && std::ranges::all_of(schedulers, is_same_cluster)) return;
+    report(
+        fmt::format("`{}` resolves only in the pods of `{}`", *address_.endpoints.begin(), kubernetes->path))
+        .with_hint("give the port a `service` number, and add `service_ports {}` to a proxy");
+  }
+
+  /// Returns the hosts that can run the client. The source does not list those of Kubernetes.
+  std::vector<HostId> client_hosts() const {
+    auto hosts = model_.hosts_of(model_.id_of(client_));
+    if (const auto app = model::as<AppView>(client_); app && model::runs_on(model_, client_, "marathon")) {
+      topology::AppAgents agents(model_);
+      for (const auto* agent : agents.of(app)) hosts.push_back(agent->host);
+    }
+    for (const auto pool : all<model::SlavesView>(model_)) {
+      const bool is_of_scheduler = pool.masters() && contains(model::schedulers_of(client_), *pool.masters());
+      const bool is_of_chronos =
+          model::runs_on(model_, client_, "chronos") && model::runs_on(model_, *pool, "marathon");
+      if (is_of_scheduler || is_of_chronos) {
+        std::ranges::copy(model_.hosts_of(model_.id_of(*pool)), std::back_inserter(hosts));
+      }
+    }
+    return hosts;
+  }
+
+  void check_is_admitted() {
+    const topology::Clients allow_from(address_.allow_from);
+    if (!topology::is_restricted(allow_from)) return;
+    const auto proxy_hosts = model_.hosts_of(address_.provider);
+    for (const auto id : client_hosts()) {
+      const auto& host = model_.hosts[id];
+      std::string hint;
+      if (!host.address.empty() && !topology::admits(allow_from, host)) {
+        hint = fmt::format("add the network of {} to `allow_from`", host.address);
+      } else if (contains(proxy_hosts, id) && !admits_local_containers(allow_from)) {
+        hint =
+            "add \"172.16.0.0/12\" to `allow_from`; on the proxy's own host, a client has Docker's address";
+      } else {
+        continue;
+      }
+      report(fmt::format("the proxy `{}` does not allow connections from `{}`",
+                         model_[address_.provider].path, host.name))
+          .with_note(allow_from.span(), "the allowed clients are listed here")
+          .with_hint(std::move(hint));
+      return;
+    }
+  }
+
+  const Model& model_;
+  const model::AddressUse& use_;
+  const model::AppAddress& address_;
+  const Declaration& client_;
+  DiagnosticSink& sink_;
+};
+
+}  // namespace
+
+void check_app_clients(const Model& model, DiagnosticSink& sink) {
+  std::multimap<model::DeclId, const model::AddressUse*> uses;  // by their reader
+  for (const auto& use : model.address_uses) {
+    if (model[use.to].kind == schema::BlockType::app) uses.emplace(use.from, &use);
+  }
+  if (uses.empty()) return;
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto client : model::valid_of_kind(model, kind)) {
+      const auto job = model::as<model::JobView>(model[client]);
+      const auto image = job ? job.image() : Workload(model[client]).image();
+      auto readers = model::image_lineage(model, image.value_or({}));
+      readers.push_back(client);
+      for (const auto reader : readers) {
+        for (auto [use, end] = uses.equal_range(reader); use != end; ++use) {
+          AppClientCheck(model, *use->second, model[client], sink).run();
+        }
+      }
+    }
+  }
+}
+
+}  // namespace herdc::checks

@@ -1,0 +1,126 @@
+"""The address of an app's port: which one it is, who can reach it, and what is missing if there is none."""
+import json
+
+from herdc import Case, main
+
+CLUSTER = """\
+cluster demo { domain = "example.com", registry = "registry.example.net", %(cluster)s }
+machines ops { hosts = "ops[1..2]", address = "10.0.0.\\(host.number)" }
+machines other { hosts = "other1", address = "10.0.1.1" }
+component app small { image = std.debian.image, cpus = 0.1, memory = 32MiB }
+app api from small { ports { http = { listen = 8080, service = 10000 }, admin = {} }, %(api)s }
+%(more)s
+"""
+MARATHON = """service marathon {
+  image = std.debian.image, on = ops, cpus = 1, memory = 1GiB, provides = "marathon", ports { http = 8080 }
+}
+"""
+KUBERNETES = 'kubernetes kube { context = "test", namespace = "shop", nodes = ["10.0.5.1"] }\n'
+APP = "app client from small { env { API = %s } }\n"
+SERVICE = "service client { image = std.debian.image, on = %s, cpus = 1, memory = 1GiB, env { API = %s } }\n"
+ENDPOINT = "api.ports.http.endpoint"
+ONE_HOST = 'proxy edge { on = "ops1", service_ports {} }\n'
+TWO_HOSTS = "proxy edge { on = ops, service_ports {} }\n"
+DNS = 'network lan { subnet = "10.0.0.0/16" }\ndns bind { on = ops }\n'
+
+
+class AppAddresses(Case):
+    def source(self, more, api="", cluster=""):
+        self.write("cluster.herd", (CLUSTER % {"more": more, "api": api, "cluster": cluster}).replace(",  }", " }"))
+        self.lock()
+
+    def assert_value(self, expression, expected, more, api=""):
+        self.source(f"{more}policy address {{ require {expression} == {json.dumps(expected)} }}\n", api)
+        self.assert_code(self.herdc("check"), 0)
+
+    def assert_error(self, code, text, more, api=""):
+        self.source(more, api)
+        result = self.herdc("check")
+        self.assert_code(result, 1)
+        self.assertEqual(result.err.count("error["), 1, str(result))
+        self.assertIn(f"error[{code}]", result.err)
+        self.assertIn(text, result.err)
+
+    def test_the_host_is_the_one_address_of_the_proxy(self):
+        with_vip = TWO_HOSTS.replace("{}", '{}, vip { address = "10.0.0.100" }')
+        self.assert_value(ENDPOINT, "10.0.0.1:10000", MARATHON + ONE_HOST)
+        self.assert_value(ENDPOINT, "10.0.0.100:10000", MARATHON + with_vip + DNS)
+        self.assert_value(ENDPOINT, "edge.example.com:10000", MARATHON + TWO_HOSTS + DNS)
+        self.assert_value(ENDPOINT + "s", ["10.0.0.1:10000", "10.0.0.2:10000"], MARATHON + TWO_HOSTS)
+
+    def test_a_route_on_a_port_is_a_listener(self):
+        proxy = 'proxy edge { on = "ops2", route ":9000" { to = api.ports.admin } }\n'
+        self.assert_value("api.ports.admin.endpoint", "10.0.0.2:9000", MARATHON + proxy)
+
+    def test_kubernetes_names_a_port_that_has_no_listener(self):
+        self.assert_value(ENDPOINT, "api.shop.svc:10000", KUBERNETES)
+        self.assert_value(ENDPOINT, "10.0.0.1:10000", KUBERNETES + ONE_HOST)
+        self.assert_value("api.ports.admin.endpoint", "retail-api.shop.svc:8081", KUBERNETES, 'group = "/retail"')
+        self.assert_code(self.herdc("build"), 0)
+        manifest = (self.directory / "generated/demo/kubernetes/kube/apps/retail_api.yaml").read_text()
+        self.assertIn("name: retail-api\n", manifest)
+        self.assertIn(" port: 8081\n", manifest)
+
+    def test_the_error_says_what_is_missing(self):
+        client = MARATHON + APP % ENDPOINT
+        other_app = "app other-api from small { ports { http = { service = 10001 } } }\n"
+        self.assert_error("HERD4221", "declare a proxy", client)
+        self.assert_error("HERD4221", "no common address", client + TWO_HOSTS)
+        self.assert_error("HERD4221", "add `api` to its `apps`",
+                          client + other_app + ONE_HOST.replace("{}", "{ apps = [other-api] }"))
+        self.assert_error("HERD4221", "no proxy forwards its service port 10000 to it",
+                          client + other_app + ONE_HOST.replace("{}", '{}, route ":10000" { to = other-api.ports.http }'))
+        self.assert_error("HERD4221", "it has no service port", MARATHON + ONE_HOST + APP % "api.ports.admin.endpoint")
+        self.assert_error("HERD4221", "UDP", MARATHON + ONE_HOST + APP % "resolver.ports.dns.endpoint" +
+                          'app resolver from small { ports { dns = { protocol = "udp", service = 10053 } } }\n')
+
+    def test_a_name_of_kubernetes_resolves_only_in_pods(self):
+        self.source(KUBERNETES + APP % ENDPOINT)
+        self.assert_code(self.herdc("check"), 0)
+        self.assert_error("HERD6091", "resolves only in the pods", KUBERNETES + SERVICE % ("ops", ENDPOINT))
+        job = f"job client {{ image = std.debian.image, on = %s, env {{ API = {ENDPOINT} }} }}\n"
+        self.source(KUBERNETES + job % "kube")
+        self.assert_code(self.herdc("check"), 0)
+        self.assert_error("HERD6091", "resolves only in the pods", KUBERNETES + job % '"ops1"')
+        relay = f"group relay {{ output url = {ENDPOINT} }}\n"
+        self.assert_error("HERD6091", "resolves only in the pods", KUBERNETES + relay + SERVICE % ("ops", "relay.url"))
+
+    def test_the_proxy_must_admit_the_client(self):
+        def cluster(hosts, *networks):
+            proxy = ONE_HOST.replace("{}", f"{{ allow_from = {json.dumps(networks)} }}")
+            return MARATHON + proxy + SERVICE % (hosts, ENDPOINT)
+
+        self.assert_error("HERD6091", "add the network of 10.0.1.1", cluster("other", "10.0.0.0/24"))
+        self.assert_error("HERD6091", "Docker's address", cluster("ops", "10.0.0.0/24"))
+        for admitted in (cluster("other", "10.0.1.0/24"), cluster("ops", "10.0.0.0/24", "172.16.0.0/12")):
+            self.source(admitted)
+            self.assert_code(self.herdc("check"), 0)
+
+    def test_the_address_is_an_edge_even_through_an_output(self):
+        self.source(MARATHON + ONE_HOST + f"group relay {{ output url = {ENDPOINT} }}\n" + APP % "relay.url")
+        graph = self.herdc("build", "--print=graph").out
+        self.assertIn("client reads api\n", graph)
+        self.assertNotIn("client reads marathon", graph)
+
+    def test_an_isolated_service_reaches_only_the_listener(self):
+        self.source(MARATHON + ONE_HOST + SERVICE % ("other", ENDPOINT) + """
+            service masters {
+              image = std.debian.image, on = ops, cpus = 1, memory = 1GiB, provides = "mesos-master"
+              output zk = "zk://ops1:2181/mesos"
+            }
+            slaves cattle {
+              hosts = "cow1", address = "10.0.2.1", masters = masters
+              allow HERD6220 because "Mesos is preinstalled"
+            }""", cluster='isolation = "enforce"')
+        reach = self.herdc("check", "--breach", "client").out
+        self.assertIn("edge:10000", reach)
+        self.assertNotIn("(agents)", reach)
+
+    def test_an_unused_component_can_output_its_address(self):
+        self.source(MARATHON + "component app server from small { ports { http = 80 }\n"
+                               "  output url = self.ports.http.endpoint }\n")
+        self.assert_code(self.herdc("check"), 0)
+
+
+if __name__ == "__main__":
+    main()
