@@ -65,8 +65,8 @@ def members_of(path, fields, records):
 class Members(Case):
     def findings(self, reads):
         """Compiles the cluster with each read on a line of its own. Returns the errors, each with its read or None."""
-        outputs = "".join(f"  output read{number} = {read}\n" for number, read in enumerate(reads))
-        self.write("cluster.herd", f"group sweep {{\n{outputs}}}\n{CLUSTER}")
+        variables = "".join(f"  READ{number} = count([{read}])\n" for number, read in enumerate(reads))
+        self.write("cluster.herd", f"job sweep {{ image = debian, on = kube, env {{\n{variables}}} }}\n{CLUSTER}")
         result = self.herdc("check", "--format=json", "--max", "errors=10000")
         self.assertIn(result.code, (0, 1), str(result))
         errors = [finding for finding in json.loads(result.out)["findings"] if finding["severity"] == "error"]

@@ -25,6 +25,7 @@ workloads=(
 
 # The apps and jobs that each one depends on.
 declare -A dependencies=(
+  [web]=postgis
 )
 
 # The default of --wait, for the apps that need longer to start.

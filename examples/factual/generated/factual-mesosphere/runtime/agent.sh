@@ -180,13 +180,14 @@ END_OF_RUNTIME_FILE
 # ==== agent/private_files.sh ==========================================================================================
 add_runtime_file agent/private_files.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# The secrets and environment variables on an agent.
+# The secrets, environment variables and configuration files on an agent.
 #
 # The agent has these files in $private, and each app has them in $private/apps/APP:
 #
 #   secrets/NAME      A secret file. The directory of an app is mounted at /run/secrets in its tasks.
 #   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
 #   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
+#   config/DIGEST/    One version of an app's `config`. Earlier ones stay, because the scheduler can roll back to them.
 #
 # The agent also has the logins of the registries in docker/config.json.
 #
@@ -197,6 +198,7 @@ readonly private=${path_of[agent]}
 own_files=(secrets env-secrets environment docker) # those of the agent itself, which are rolled back together
 declare -gA private_sources=()                     # the file to copy, by path below $private
 declare -gA private_texts=()                       # the contents of the other files, by path below $private
+declare -gA config_modes=()                        # the permissions of the files of a `config`, by the same path
 only_apps=()                                       # the values of --app
 prune=''
 is_joining=''      # set by --join, with which the first boot runs
@@ -262,21 +264,42 @@ fits_env_file() {
   [[ $1 != *[$'\r\n']* ]] && ((${#1} < 60000)) && iconv -f UTF-8 -t UTF-32 <"$2" &>/dev/null
 }
 
-# Fills `private_sources` and `private_texts` from the rows of `private_entries` for this host and the selected apps.
+# is_selected_entry APP HOSTS: tests whether a row of a table is for this host and for a selected app. APP is empty for
+# the agent itself.
+is_selected_entry() {
+  local app=$1 hosts=$2
+  [[ -z $hosts || " $hosts " == *" $host "* ]] || return 1
+  [[ -z $app || -z $leaves_out_apps ]] || return 1
+  ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]]
+}
+
+# Registers the rows of `app_files`.
+read_app_files() {
+  local i app digest path permissions hosts
+  for ((i = 0; i < ${#app_files[@]}; i += 5)); do
+    app=${app_files[i]} digest=${app_files[i + 1]} path=${app_files[i + 2]}
+    permissions=${app_files[i + 3]} hosts=${app_files[i + 4]}
+    is_selected_entry "$app" "$hosts" || continue
+    [[ -f $tree/apps/$app$path ]] || abort "$could_not_run" "$tree/apps/$app$path is missing; run \`herdc build\`"
+    private_sources[apps/$app/config/$digest$path]=$tree/apps/$app$path
+    config_modes[apps/$app/config/$digest$path]=$permissions
+  done
+}
+
+# Fills `private_sources` and `private_texts` from the tables, for this host and the selected apps.
 read_private_entries() {
   local i app variable secret text hosts
   for ((i = 0; i < ${#private_entries[@]}; i += 5)); do
     app=${private_entries[i]} variable=${private_entries[i + 1]} secret=${private_entries[i + 2]}
     text=${private_entries[i + 3]} hosts=${private_entries[i + 4]}
-    [[ -z $hosts || " $hosts " == *" $host "* ]] || continue
-    [[ -z $app || -z $leaves_out_apps ]] || continue
-    ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]] || continue
+    is_selected_entry "$app" "$hosts" || continue
     if [[ -n $secret ]]; then
       add_secret "$app" "$variable" "$secret" "$text"
     else
       add_variable "" "$variable" "$text"
     fi
   done
+  read_app_files
   if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
     private_texts["docker/config.json"]=$text
   fi
@@ -340,7 +363,8 @@ install_private() {
     # shellcheck disable=SC2053 # $1 is a pattern
     [[ -n $path && $path == $1 ]] || continue
     if cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path"; then # cmp may close the pipe early
-      if has_older_task "$path"; then
+      # The scheduler itself replaces the tasks that have another version of the `config`.
+      if [[ -z ${config_modes[$path]-} ]] && has_older_task "$path"; then
         request_restart "$path"
       fi
       continue
@@ -350,7 +374,7 @@ install_private() {
       verb=update && request_restart "$path"
     fi
     begin_private_change "$verb" "$path" || continue
-    replace_file "$private/$path" 0444 print_private "$path"
+    replace_file "$private/$path" "${config_modes[$path]-0444}" print_private "$path"
   done < <(printf '%s\n' "${!private_sources[@]}" "${!private_texts[@]}" | sort)
 }
 
@@ -369,11 +393,26 @@ remove_unused_private() {
   done
 }
 
-install_app_secrets() {
+# Removes all versions of the `config` of the apps that have none on this agent any more.
+remove_unused_configs() {
+  local directory path
+  for directory in "$private"/apps/*/config; do
+    path=${directory#"$private/"}
+    [[ -d $directory && " ${!config_modes[*]}" != *" $path/"* ]] || continue
+    if [[ -z $prune ]]; then
+      add_removal "remove: $directory"
+    elif begin_private_change remove "$path"; then
+      rm -rf "$directory"
+    fi
+  done
+}
+
+install_app_files() {
   [[ -z $leaves_out_apps ]] || return 0
   install_private 'apps/*'
   [[ -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
   remove_unused_private "$private"/apps/*/{{,env-}secrets/*,environment}
+  remove_unused_configs
   if [[ $mode == up && -n $prune ]]; then
     find "$private/apps" -type d -empty -delete
   fi
@@ -469,6 +508,7 @@ pool=''
 program='' # the name of the agent's service
 masters=()
 private_entries=()
+app_files=()
 package_name='' package_version='' package_url='' package_sha256=''
 
 tree='' # slaves/POOL in the generated directory

@@ -141,7 +141,8 @@ END_OF_RUNTIME_FILE
 # ==== mesos/deployed.sh ===============================================================================================
 add_runtime_file mesos/deployed.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# The attribute of an agent that has had a deployment. Apps with secrets require it, so --join leaves out both.
+# The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
+# out both.
 #
 # With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with a further attribute, but cannot
 # change or remove one. So the attribute is constant, and does not depend on the apps. The policy stays too, because the
@@ -150,7 +151,7 @@ add_runtime_file mesos/deployed.sh <<'END_OF_RUNTIME_FILE'
 import agent/log agent/private_files agent/services agent/values common/messages common/this_host
 import mesos/differences mesos/values
 
-# Tests whether apps with secrets avoid this agent.
+# Tests whether apps with secrets or a `config` avoid this agent.
 is_avoided() { [[ -n $apps_require_attribute && ";${baseline[attributes]-};" != *";$deployed_attribute;"* ]]; }
 
 has_persistent_volumes() {
@@ -173,7 +174,7 @@ choose_deployed_attribute() {
 
 # Reports a running agent that lacks the attribute. --app cannot add it, so the app could not run here afterwards.
 report_if_avoided() {
-  local message='apps with secrets avoid this agent until it has had a deployment'
+  local message='apps with secrets or files avoid this agent until it has had a deployment'
   if ! is_avoided || ! is_active "$program"; then
     return 0
   elif [[ $mode == status ]]; then
@@ -715,7 +716,7 @@ Provision this host as a Mesos agent of cluster $cluster. The script is idempote
 
 It installs Mesos, applies the flags in etc/$program next to this script, and sets the agent's address from the route
 to the masters. The agent is restarted only if something changed. Changes that are incompatible with running tasks
-require --drained. It also installs the secrets of the agent and of the apps that it can run.
+require --drained. It also installs the agent's secrets, and the secrets and files of the apps that it can run.
 
 Options:
   --dry-run         Show what would be done
@@ -723,9 +724,9 @@ Options:
                     not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
-  --prune           Remove the secrets that no app on this agent uses any more
-  --app APP         Only install the secrets of APP, and leave the agent as it is
-  --join            Start a new agent without the secrets of apps, which avoid it until a run without this option;
+  --prune           Remove the secrets and files that no app on this agent uses any more
+  --app APP         Only install the secrets and files of APP, and leave the agent as it is
+  --join            Start a new agent without the files of apps, which avoid it until a run without this option;
                     exit with 3 if the agent must wait for a secret
   --wait SECONDS    Timeout for the agent to register with the masters; 0 skips that check
                     (default: $registration_seconds)
@@ -1006,7 +1007,7 @@ provision_main() {
   fi
   report_if_avoided
   read_private_entries
-  install_app_secrets
+  install_app_files
   if ((${#only_apps[@]} == 0)); then
     report_differences present
     if is_active "$program"; then

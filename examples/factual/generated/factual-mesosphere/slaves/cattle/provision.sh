@@ -56,7 +56,7 @@ draining=(
   work_dir
 )
 
-# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with secrets need it.
+# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with files need it.
 deployed_attribute=herd_deployed:true
 apps_require_attribute=yes
 
@@ -72,6 +72,12 @@ package_key=''
 private_entries=(
   postgis '' postgis-password '' ''
   web '' deploy-key '' ''
+  web PGPASSWORD postgis-password '' ''
+)
+
+# The files in apps/APP: app, digest of all its files, path, mode, and hosts (empty for all).
+app_files=(
+  web ebb23badfa34 /etc/web/settings.yml 0444 ''
 )
 
 logins=( # registry, user name, and the secret with the password
