@@ -120,6 +120,19 @@ END
   assert_report_has route_table lb '"losers":["web"],"gainers":["wiki"]'
 }
 
+@test "only the planner can open a new address of an app" {
+  local listener='pattern :5432 backend=port:5432 targets=store' next=$GENERATED/haproxy/lb.routes
+  write_table "$TABLE" plain
+  write_table "$next" plain
+  printf '%s\n' "$listener" 'address :5432' >>"$next"
+  deploy probe '' '' R
+  assert_output '"needs_planner":"the clients of an app need its new port 5432;'
+
+  echo "$listener" >>"$TABLE"
+  deploy probe '' '' R
+  refute_output needs_planner
+}
+
 @test "holds add up until they are released, and survive a proxy that is not running" {
   use_fake_haproxy
   set_haproxy state=exited

@@ -547,6 +547,33 @@ TEST_CASE("an app that loses a route is launched after its proxy") {
   CHECK(plan.stages.back().front().is<Launch>());
 }
 
+TEST_CASE("a proxy opens the address of an app before its clients are launched") {
+  Shop shop(1);
+  shop.cluster.launchers = {
+      {.name = "nomad", .engine = "nomad", .hosts = {"h1"}, .workloads = {{"api", {}}, {"store", {}}}}};
+  shop.add<LauncherReport>("h1", "nomad");
+  shop.add<WorkloadReport>("h1", "api", Action::update).scheduler = "nomad";
+  shop.add<WorkloadReport>("h1", "store", Action::add).scheduler = "nomad";
+  shop.service("edge").route_table = {":5432 port:5432 store", "api api api", "www www web"};
+  shop.service("edge").app_listeners = {{":5432", {"api"}}};
+  shop.add<RouteTableReport>("h1", "edge").routes = {"www www web"};
+
+  SECTION("only the other new routes to apps are held") {
+    shop.report("h1", "edge", Action::reload);
+    const auto plan = shop.plan();
+    REQUIRE(plan.stages.size() == 4);
+    REQUIRE(plan.stages[0].front().is<HoldRoutes>());
+    CHECK(plan.stages[0].front().details == Strings{"api answers 503 until it has moved"});
+    CHECK(plan.stages[1].front().is<UpdateService>());
+    CHECK(plan.stages[2].front().is<Launch>());
+    CHECK(plan.stages[3].front().is<ConfirmRoutes>());
+  }
+  SECTION("a client is refused without the proxy") {
+    CHECK_THAT(join(shop.plan().refusals, "\n"),
+               ContainsSubstring("api connects to port 5432 of proxy edge"));
+  }
+}
+
 TEST_CASE("all images are delivered before a handover begins") {
   Shop shop(2);
   shop.scope.prune = true;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/api/app_listeners.h"
 #include "compiler/backend/api/route_table_file.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
@@ -168,6 +169,9 @@ class DeploymentBuilder {
       service.is_proxy = model_[block->second].kind == BlockType::proxy;
       service.virtual_address =
           model::as<model::ProxyView>(model_[block->second]).vip().address().value_or("");
+      for (const auto& [pattern, uses] : app_listeners_of(model_, block->second)) {
+        for (const auto& use : uses) service.app_listeners[pattern].insert(model_[use.from].name);
+      }
       owners.insert(service.is_proxy ? "proxy " + model_[block->second].path : "service " + service.name);
     }
     for (const auto& owner : owners) {

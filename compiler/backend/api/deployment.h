@@ -127,6 +127,8 @@ struct Deployment {
     std::string image = {};  ///< the name of the image of its own container, if herdc builds that
     Names peer_checks = {};  ///< the names of its checks with `covers_peers`
     std::vector<Link> links = {};
+    /// Of a proxy: the clients of each listener ":PORT" that is the address of an app.
+    std::map<std::string, Names> app_listeners = {};
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

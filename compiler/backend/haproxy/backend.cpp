@@ -122,7 +122,8 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     };
     put(render_config(proxy), "haproxy/" + proxy.name + ".cfg");
     put(render_route_map(proxy), "haproxy/" + proxy.name + ".map");
-    put(render_route_table(proxy), backend::route_table_path(proxy.name));
+    put(render_route_table(proxy, backend::app_listeners_of(input.model, id)),
+        backend::route_table_path(proxy.name));
     if (has_apps(proxy)) put(render_app_table(proxy), "haproxy/" + proxy.name + ".apps");
     if (has_settings_file(input.model, model::ProxyView(input.model[id]))) {
       put(render_settings(proxy), "haproxy/" + proxy.name + ".settings");

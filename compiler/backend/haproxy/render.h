@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "compiler/backend/api/app_listeners.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/value.h"
@@ -19,7 +20,7 @@ artifact::Lines render_config(const Proxy& proxy);
 artifact::Lines render_route_map(const Proxy& proxy);
 
 /// Renders haproxy/PROXY.routes, from which the scripts read the facts about the routes.
-artifact::Lines render_route_table(const Proxy& proxy);
+artifact::Lines render_route_table(const Proxy& proxy, const backend::AppListeners& app_listeners = {});
 
 /// Renders haproxy/PROXY.apps, which lists the apps for the refresher in the proxy's container.
 artifact::Lines render_app_table(const Proxy& proxy);

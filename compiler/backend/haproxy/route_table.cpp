@@ -26,6 +26,7 @@
 //     options                 the words that another server needs to make the same connections
 //   slots BACKEND/PREFIX      The servers PREFIX1, PREFIX2 and so on, for the tasks of an app
 //     count, check_port, weight, tls
+//   address :PORT             A listener that clients use as the address of an app
 //   users NAME                A secret with a list of users
 
 #include <fmt/format.h>
@@ -234,7 +235,7 @@ void add_user_rows(Lines& lines, const Proxy& proxy) {
 
 }  // namespace
 
-Lines render_route_table(const Proxy& proxy) {
+Lines render_route_table(const Proxy& proxy, const backend::AppListeners& app_listeners) {
   Lines lines(proxy.span);
   lines.add(image::banner).add("#");
   lines.add(
@@ -242,6 +243,11 @@ Lines render_route_table(const Proxy& proxy) {
                   proxy.name, proxy.cluster),
       {proxy.span, proxy.cluster_span});
   add_user_rows(lines, proxy);
+  for (const auto& [pattern, uses] : app_listeners) {
+    TableRow row("address", pattern);
+    for (const auto& use : uses) row.origins({use.span});
+    row.add_to(lines);
+  }
   for (const auto& route : proxy.routes) add_route_rows(lines, proxy, route);
   for (const auto& backend : raw_backends(proxy)) add_raw_backend_rows(lines, proxy, backend);
   return lines;

@@ -1,8 +1,9 @@
 // Orders the stages of a plan for its handovers.
 //
 // Each requirement is added unless it contradicts an earlier one: first those of ports, volumes and jobs,
-// then the start order, then "new targets before their proxy", and last "previous targets after it". A route
-// whose requirements are not all met is held, which makes any order safe.
+// then the start order, then "a new address of an app before the launches", then "new targets before their
+// proxy", and last "previous targets after it". A route whose requirements are not all met is held, which
+// makes any order safe.
 //
 // A stage has a position in the original order, and a turn in the new one.
 
@@ -56,6 +57,7 @@ class HandoverOrder {
     require_start_order(Dependency::job);
     for (const auto& transfer : handovers_.transfers) require_transfer(transfer);
     require_start_order(Dependency::service);
+    for (const auto& proxy : proxies_) require_app_addresses(proxy);
     for (const auto& proxy : proxies_) require_new_targets(proxy);
     for (const auto& proxy : proxies_) require_previous_targets(proxy);
     require_start_order(Dependency::proxy);
@@ -202,6 +204,16 @@ class HandoverOrder {
     draft_.refuse(refusal);
   }
 
+  /// An app that cannot reach another one may never become healthy, and its launch would stop the deployment.
+  void require_app_addresses(const PlacedProxy& proxy) {
+    if (std::ranges::none_of(proxy.change->moves, &RouteMove::opens_app_address)) return;
+    for (Position position = 0; position < stages_.size(); ++position) {
+      if (!stages_[position].front().is<Launch>()) continue;
+      require(proxy.updates, {position});
+      require({position}, proxy.confirmation);
+    }
+  }
+
   void require_new_targets(const PlacedProxy& proxy) {
     auto targets = find(changing_, proxy.change->awaited);
     for (const auto& move : proxy.moves) {
@@ -265,6 +277,7 @@ class HandoverOrder {
     if (proxy.confirmation.empty() || !draft_.scope.hosts.contains(move.move->instance.host)) {
       return std::nullopt;
     }
+    if (move.move->opens_app_address) return std::nullopt;  // its clients need it during the launch
     const auto update = first_turn(proxy.updates);
     const auto loser = first_turn(move.losers);
     if (std::ranges::any_of(move.gainers, [&](Position gainer) { return turns_[gainer] > update; })) {

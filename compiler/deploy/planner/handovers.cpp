@@ -107,15 +107,32 @@ class HandoverPlanner {
     }
 
     bool has_loser = false;
+    bool opens_address = false;
     for (const auto& move : change.moves) {
       has_loser |= plan_losers(move);
+      opens_address |= plan_app_address(proxy, move);
       guard_gainers(proxy, move);
     }
     for (const auto& host : proxy.hosts) {
       const bool is_holding = change.held.contains(host);
-      if (is_selected(proxy.name, host) && (has_loser || has_transfer || is_holding)) confirm(change, host);
+      const bool needs_confirmation = has_loser || has_transfer || is_holding || opens_address;
+      if (is_selected(proxy.name, host) && needs_confirmation) confirm(change, host);
       if (is_holding) guard_end_of_holds(proxy, host);
     }
+  }
+
+  /// Returns whether a running proxy must open the address of an app before a launch. Refuses to deploy a
+  /// client of that address without the proxy.
+  bool plan_app_address(const Deployment::Service& proxy, const RouteMove& move) {
+    const auto& host = move.instance.host;
+    if (!move.opens_app_address || !proxy.runs_on(host)) return false;
+    if (changes(proxy.name, host)) return std::ranges::any_of(draft_.steps, &Step::is<Launch>);
+    for (const auto& client : proxy.app_listeners.at(move.route)) {
+      if (!changing_.contains(client)) continue;
+      refuse(fmt::format("{} connects to port {} of proxy {}, which does not listen on it yet on {}; {}",
+                         client, move.route.substr(1), proxy.name, host, hint_for(proxy.name, host)));
+    }
+    return false;
   }
 
   /// Returns whether a service that loses a route changes. Refuses that unless the proxy changes too.

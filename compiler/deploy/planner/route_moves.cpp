@@ -70,6 +70,7 @@ class RouteComparison {
       const auto before = installed.find(part);
       const auto after = next_.find(part);
       RouteMove move{instance, part.text(), "", after.backend, before.backend.empty()};
+      move.opens_app_address = move.is_new && change_.proxy->app_listeners.contains(move.route);
       move.losers = difference(before.targets, after.targets);
       move.gainers = difference(after.targets, before.targets);
       std::ranges::set_intersection(before.targets, vacating,

@@ -18,14 +18,15 @@ struct ProxyInstance {
 
 /// Some requests that an installed proxy sends to other services than the new one.
 struct RouteMove {
-  ProxyInstance instance;  ///< its host is empty if the proxy is new, and no other one precedes it
-  std::string route;       ///< for display: "example.com/media"
-  std::string pattern;     ///< see `pattern_of`
-  std::string backend;     ///< in the new proxy; empty if the route is deleted
-  bool is_new = false;     ///< no route has matched these requests so far
-  Names losers = {};       ///< the services and apps whose new version must not receive them
-  Names gainers = {};      ///< those whose running version must not receive them
-  Names vacating = {};     ///< those that serve them at an address which another service takes
+  ProxyInstance instance;          ///< its host is empty if the proxy is new, and no other one precedes it
+  std::string route;               ///< for display: "example.com/media"
+  std::string pattern;             ///< see `pattern_of`
+  std::string backend;             ///< in the new proxy; empty if the route is deleted
+  bool is_new = false;             ///< no route has matched these requests so far
+  Names losers = {};               ///< the services and apps whose new version must not receive them
+  Names gainers = {};              ///< those whose running version must not receive them
+  Names vacating = {};             ///< those that serve them at an address which another service takes
+  bool opens_app_address = false;  ///< it is a new listener, at which apps reach another app
 };
 
 /// How the routes of a declared proxy change.

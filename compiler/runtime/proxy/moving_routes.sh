@@ -35,6 +35,7 @@ report_route_table() {
   fi
   if [[ -z $is_run_by_herdc && -n $next_table ]]; then # the planner compares the tables itself
     report_changed_targets "$table" "$next_table"
+    report_new_app_addresses "$table" "$next_table"
   fi
   print_report route_table "$proxy"
 }
@@ -94,6 +95,19 @@ report_changed_targets() {
   mapfile -t gainers < <(print_lost_targets "$2" "$1")
   report_list losers "${losers[@]}"
   report_list gainers "${gainers[@]}"
+}
+
+# report_new_app_addresses TABLE NEXT_TABLE: only the planner updates a running proxy before the apps.
+report_new_app_addresses() {
+  local table=$1 next_table=$2 pattern
+  local -a patterns
+  list_rows "$next_table" address patterns
+  for pattern in "${patterns[@]}"; do
+    find_row "$table" pattern "$pattern"
+    if [[ -z $REPLY ]]; then
+      report_needs_planner "the clients of an app need its new port ${pattern#:}; deploy the port before its clients"
+    fi
+  done
 }
 
 # print_lost_targets TABLE NEXT_TABLE: prints each target to which TABLE sends a request that NEXT_TABLE does not.

@@ -1,6 +1,7 @@
 # The program of all apps and jobs of suite.sh. Its process title, "probe NAME VERSION", lets the suite count instances.
 # An app answers with "VERSION,SECRET,ID", where ID identifies the data in /data. FAULT makes it a broken version.
 # /etc/probe/settings may hold "GREETING HOST:PORT". Then /call answers with the greeting and the page of that server.
+# With the greeting "strict", the app is broken unless that server answers at startup.
 use IO::Socket::INET;
 
 my ($name, $version, $fault, $secret) = map { $_ // '' } @ENV{qw(NAME VERSION FAULT SECRET)};
@@ -24,6 +25,7 @@ sub call_peer {
   my $response = do { local $/; <$connection> };
   return (split /\r\n\r\n/, $response, 2)[1];
 }
+$fault = 'error' if $greeting eq 'strict' && call_peer !~ /^client/;
 
 sleep 3;
 my $server = IO::Socket::INET->new(LocalPort => 8080, Listen => 128, ReuseAddr => 1, Timeout => 0.2)

@@ -43,6 +43,10 @@ test_first_deployment() {
   get store | cut -d , -f 3 >"$WORK/data-id"
   assert_settled
   mkdir -p "$WORK/monitor"
+  start_load
+}
+
+start_load() {
   start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops100)" web.example.com
   echo "$started" >"$WORK/load"
   wait_for 30 "a response" grep -q web1 "$requests"
@@ -61,12 +65,19 @@ test_config_and_address() {
     update
     wait_for 60 "a call through the scheduler's name" calls "hello $name_of_client:8080"
   fi
+
+  log "the proxy opens the address before the client needs it"
+  assert_no_failed_request
+  kill "$(<"$WORK/load")" # a new port replaces the only container of the proxy
+  change cluster.herd '"hello ' '"strict '
   change cluster.herd 'proxy edge {' 'proxy edge {'$'\n''  route ":10001" { to = client.ports.http, interval = 2s }'
   update
-  wait_for 60 "a call through the proxy" calls "hello $address"
+  wait_for 60 "a call through the proxy" calls "strict $address"
+  : >"$requests"
+  start_load
 
   log "a changed file causes a rolling update, and a broken one is rolled back"
-  change cluster.herd '"hello ' '"ciao '
+  change cluster.herd '"strict ' '"ciao '
   update
   wait_for 60 "the end of the old tasks" runs 2 web
   calls "ciao $address" || fail "the changed file is not in use"
