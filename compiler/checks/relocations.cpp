@@ -16,7 +16,7 @@ namespace herdc::checks {
 namespace {
 
 void check_previous_locations(VolumeView volume, DiagnosticSink& sink) {
-  static const Regex grammar("[A-Za-z0-9][A-Za-z0-9.-]*:[/A-Za-z0-9][^[:cntrl:]]*");
+  static const Regex grammar("[A-Za-z0-9][A-Za-z0-9._-]*:[/A-Za-z0-9][^[:cntrl:]]*");
   const auto report = [&](Span span, std::string_view problem) {
     sink.report(catalog::bad_previous, span, volume->name, problem)
         .with_hint("write a location such as \"db1:/srv/data\"; `herdc plan` prints the whole block");
@@ -53,7 +53,8 @@ void check_previous_action(const Model& model, VolumeView volume, const model::R
   };
   const auto is_current = [&](const auto& location) { return relocation.to.contains(location); };
   if (relocation.to.empty()) {
-    report("no service or job on a host writes to it", "mount it, or remove `previous`");
+    report("no service or job on a host writes to it",
+           "mount it, or remove `previous`; for an app, copy the data yourself and write `data = \"leave\"`");
   } else if (!is_plain_storage(volume)) {
     report("it is a single file, or has a driver or options",
            "put the data in place, and write `data = \"leave\"`");

@@ -225,10 +225,15 @@ std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensa
     emit(event);
   };
   auto reports = deploy::identify_hosts(hosts(), emit_with_hint, dispensable, lost);
+  if (!reports) return reports;
   for (const auto& host : cluster_.hosts) {
-    if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
-      scope_.absent.insert(host.name);
-    }
+    if (!scope_.hosts.contains(host.name)) continue;
+    const bool has_answered = reports->contains(host.name);
+    if (has_answered && !(host.is_retired && reports->at(host.name).is_new)) continue;
+    if (!has_answered && host.is_retired) scope_.unretired.insert(host.name);
+    reports->erase(host.name);
+    scope_.hosts.erase(host.name);
+    scope_.absent.insert(host.name);
   }
   return reports;
 }

@@ -38,7 +38,7 @@ class Remote {
   Result<deploy::Names> find_hosts(const std::vector<std::string>& patterns, std::string_view option) const;
   const deploy::Scope& scope() const { return scope_; }
 
-  /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
+  /// Verifies the hosts of the scope, and leaves out those that do not answer or are fully retired.
   /// With `has_limit_option`, the error for an unreachable host recommends --limit.
   std::optional<deploy::Identities> identify(const deploy::Names& dispensable = {},
                                              bool has_limit_option = true, const deploy::Names& lost = {});

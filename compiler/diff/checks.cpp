@@ -7,6 +7,7 @@
 
 #include "compiler/backend/api/deployment.h"
 #include "compiler/diff/access.h"
+#include "compiler/diff/app_data.h"
 #include "compiler/diff/moves.h"
 #include "compiler/diff/needs_planner.h"
 #include "compiler/diff/suppressions.h"
@@ -328,7 +329,7 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
                             DiagnosticSink& sink, DiagnosticSink& old_sink) {
   const auto start = sink.mark();
   auto resource_changes = compare(before, after);
-  auto moves = extract_moves(before, after, scope, resource_changes, sink);
+  auto moves = extract_moves(before, after, resource_changes);
   const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
   for (const auto service : model::all<ServiceView>(after.model)) {
     if (!scope.includes(service->name)) continue;
@@ -354,6 +355,7 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
   for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
+  check_app_data(context);
   auto needs_planner = changes_that_need_planner(context);
   drop_changes_on_deleted_hosts(context, resource_changes);
   apply_suppressions(context, start, sink);

@@ -6,8 +6,7 @@
 #include <map>
 #include <set>
 
-#include "compiler/backend/api/data_changes.h"
-#include "compiler/model/instances.h"
+#include "compiler/model/topology/engines/storage.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
@@ -49,30 +48,16 @@ Names without(Names names, const Names& others) {
   return names;
 }
 
-/// The volumes that a task writes to.
-struct Data {
-  Names paths;  ///< in the container, quoted
-  std::set<std::string> volumes;
-  bool is_persistent = false;  ///< the scheduler deletes one of them together with the app
-};
-
-template <class View>
-Data data_of(const model::Model& model, View workload) {
-  Data data;
-  for (const auto& [path, mount] : workload.mounts()) {
-    if (mount.read_only().is_true()) continue;
-    data.volumes.insert(model[*mount.volume()].name);
-    data.paths.push_back("`" + path + "`");
-    if (model::as<model::VolumeView>(model, mount.volume()).size()) data.is_persistent = true;
-  }
-  return data;
+/// Returns whether the scheduler deletes data together with an app or a job.
+bool owns_data(const model::Model& model, const model::Declaration& workload) {
+  return std::ranges::any_of(topology::scheduled_mounts(model, workload),
+                             [](const auto& mount) { return mount.holds_data && mount.volume.size(); });
 }
 
 class MoveFinder {
  public:
-  MoveFinder(const Revision& before, const Revision& after, const backend::PlanScope& scope,
-             DiagnosticSink& sink)
-      : before_(before), after_(after), scope_(scope), old_(before.model), new_(after.model), sink_(sink) {}
+  MoveFinder(const Revision& before, const Revision& after)
+      : before_(before), after_(after), old_(before.model), new_(after.model) {}
 
   /// Records the move of an app or a job, and returns false if it only stays on the same schedulers.
   bool add(const Key& key) {
@@ -84,8 +69,6 @@ class MoveFinder {
               added.empty() ? new_.schedulers[key] : added};
     if (move.from.empty() || is_same_namespace(move.from.front(), move.to.front())) return false;
 
-    const auto data =
-        app ? data_of(before_.model, model::AppView(old)) : data_of(before_.model, model::JobView(old));
     if (!added.empty()) move.stages.push_back(start_stage(now, enumerate(added)));
     if (app) move.stages.push_back("wait until healthy on " + enumerate(move.to));
     if (const auto& proxies = new_.proxies[key]; !proxies.empty()) {
@@ -93,22 +76,13 @@ class MoveFinder {
                                         proxies.size() == 1 ? "proxy" : "proxies",
                                         enumerate({proxies.begin(), proxies.end()})));
     }
-    for (const auto& scheduler : move.from) move.stages.push_back(stop_stage(scheduler, data));
+    for (const auto& scheduler : move.from) {
+      move.stages.push_back(stop_stage(scheduler, owns_data(before_.model, old)));
+    }
 
     const auto on = app ? app.on().span() : model::JobView(now).on().span();
     const bool is_default = !now.find(app ? schema::field::app::on : schema::field::job::on);
     const auto span = is_default ? now.span : on;
-    if (backend::protects_data(scope_, now.name, data.volumes)) {
-      sink_
-          .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
-                  enumerate(move.from))
-          .with_subjects(model::subjects_of(after_.model, now))
-          .with_hint(fmt::format(
-              "a move copies no data; unless it is a cache or on shared storage, stop the writers "
-              "and copy it to {} before you shift the traffic",
-              enumerate(move.to)))
-          .with_hint(backend::data_change_hint(data.volumes));
-    }
     record(std::move(move), now.name, after_.sources.place(span));
     return true;
   }
@@ -130,12 +104,12 @@ class MoveFinder {
     return (!job ? "start on " : job.schedule() ? "schedule on " : "run again on ") + schedulers;
   }
 
-  std::string stop_stage(const std::string& scheduler, const Data& data) const {
+  std::string stop_stage(const std::string& scheduler, bool has_own_data) const {
     if (!new_.declared.contains(scheduler)) {
       return fmt::format(
           "manual step: stop on {0}, or keep the declaration of {0} until after this deployment", scheduler);
     }
-    if (data.is_persistent) {
+    if (has_own_data) {
       return fmt::format(
           "manual step: stop on {} with `herdc deploy --prune --launch-option ENGINE=--destroy=ID`, which "
           "deletes the data",
@@ -155,9 +129,7 @@ class MoveFinder {
   }
 
   const Revision &before_, &after_;
-  const backend::PlanScope& scope_;
   Placement old_, new_;
-  DiagnosticSink& sink_;
 };
 
 /// Returns the app or the job on a scheduler that a resource change belongs to.
@@ -171,10 +143,9 @@ std::optional<Key> workload_of(const ResourceChange& planned) {
 }  // namespace
 
 std::vector<Move> extract_moves(const Revision& before, const Revision& after,
-                                const backend::PlanScope& scope,
-                                std::vector<ResourceChange>& resource_changes, DiagnosticSink& sink) {
+                                std::vector<ResourceChange>& resource_changes) {
   if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
-  MoveFinder finder(before, after, scope, sink);
+  MoveFinder finder(before, after);
   std::set<Key> moved;
   for (const auto& planned : resource_changes) {
     if (const auto key = workload_of(planned);

@@ -10,6 +10,9 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
+#include "compiler/model/topology/engines/storage.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/workloads.h"
 #include "compiler/runtime/runtime.h"
 
 namespace herdc::runtime {
@@ -102,6 +105,76 @@ Rows missing_digests_of(const model::Model& model, const image::Contexts& images
   return rows;
 }
 
+/// Returns the mounts with data of all apps. A launcher also reports those of an app that has left it.
+Rows data_mounts_of(const model::Model& model) {
+  Rows rows;
+  for (const auto app : model::all<model::AppView>(model)) {
+    for (const auto& mount : topology::scheduled_mounts(model, *app)) {
+      if (!mount.holds_data) continue;
+      const bool is_local = topology::needs_its_host(model, *app, mount);
+      Row row{fmt::format("{} {} {}", mount.volume->name, is_local ? "local" : "-",
+                          mount.source.empty() ? "-" : mount.source),
+              mount.origins};
+      row.origins.insert(row.origins.end(), {model::replication_of(model, *app).span, app.image().span()});
+      add_name_origins(app, row);
+      rows.emplace(app->name + ":" + mount.container, std::move(row));
+    }
+  }
+  return rows;
+}
+
+std::vector<Row> left_locations_of(const model::Model& model) {
+  std::vector<Row> rows;
+  for (const auto volume : model::all<model::VolumeView>(model)) {
+    const auto previous = volume.previous();
+    if (!previous || previous.data() != "leave") continue;
+    for (const auto location : previous.at()) {
+      rows.push_back({*location, {location.span(), previous.span(), previous.data().span(), volume->span}});
+    }
+  }
+  return rows;
+}
+
+/// Returns the address of each Mesos agent, if Marathon has an app that must not run twice.
+Rows agent_addresses_of(const model::Model& model, std::string_view engine) {
+  std::vector<Span> reasons;
+  for (const auto app : model::all_on<model::AppView>(model, engine)) {
+    const auto exclusivity = topology::exclusivity_of(model, app);
+    if (exclusivity.single_writer || topology::has_persistent_volume(model, app)) {
+      reasons = exclusivity.origins;
+      reasons.push_back(app->span);
+      break;
+    }
+  }
+  Rows rows;
+  if (reasons.empty() || !schema::traits_of(engine).uses_mesos) return rows;
+  for (const auto& agent : topology::agents_of(model)) {
+    const model::SlavesView pool(model[agent.pool]);
+    const auto& host = model.hosts[agent.host];
+    const auto port = topology::agent_port(model, *pool, agent.host);
+    if (!port) continue;
+    Row row{fmt::format("{}:{}", host.address.empty() ? host.name : host.address, port->number), reasons};
+    row.origins.insert(row.origins.end(), {pool->span, host.span, pool.address().span(), port->span});
+    rows.emplace(topology::agent_flag_text(*pool, "hostname", agent.host).value_or(host.name),
+                 std::move(row));
+  }
+  return rows;
+}
+
+void add_data_tables(artifact::Lines& lines, const model::Model& model, std::string_view engine) {
+  if (!schema::traits_of(engine).runs_apps) return;
+  if (const auto rows = data_mounts_of(model); !rows.empty()) {
+    add_map(lines, "The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.",
+            "data_mounts", rows);
+  }
+  if (const auto rows = left_locations_of(model); !rows.empty()) {
+    add_table(lines, "The data that a `previous` block leaves behind.", "left_locations", rows);
+  }
+  if (const auto rows = agent_addresses_of(model, engine); !rows.empty()) {
+    add_map(lines, "The addresses of the agents.", "agent_addresses", rows);
+  }
+}
+
 void add_tables(artifact::Lines& lines, const LaunchScript& script, const model::Model& model) {
   add_table(lines, fmt::format("Schedulers: name, {}.", script.scheduler_columns), "schedulers",
             script.schedulers);
@@ -155,6 +228,7 @@ void add_launch_script(const LaunchScript& script, const model::Model& model, co
       "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
       " # cluster, environment and project");
   add_tables(lines, script, model);
+  add_data_tables(lines, model, script.engine);
   if (!script.logins.empty()) lines.append(login_table(model, script.logins));
   if (const auto rows = missing_digests_of(model, images, script.engine); !rows.empty()) {
     add_map(lines, "The apps and jobs that this script refuses to launch, and their image without a digest.",

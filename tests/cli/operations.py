@@ -3,6 +3,7 @@ import json
 import shutil
 
 from deploy import History, Remote
+from deploy import Remote
 from herdc import Case, main
 
 
@@ -74,6 +75,49 @@ class DnsNames(Remote):
         for address in "", "127.0.1.1", "10.0.1.7 10.0.1.8":
             self.assertIn("edge1.example.org", self.resolve(address, code=2).err)
             self.assertNotIn("addresses", self.locked())
+
+
+class Deployments(Remote):
+    def respond(self, address, operation, **answer):
+        (self.state / "hosts" / address).mkdir(parents=True, exist_ok=True)
+        (self.state / "hosts" / address / f"{operation}.json").write_text(json.dumps(answer))
+
+    def test_a_retired_host_that_does_not_answer(self):
+        self.deploy()
+        self.replace('"ops[1..2]"', '"ops[1..2]", retired = ["ops2"]')
+        self.respond("10.0.0.2", "identify", status=255)
+        for _ in "the other hosts are updated", "nothing is left to do":
+            result = self.deploy("--prune", code=1)
+            self.assertNotIn("No changes", result.out)
+            self.assertIn("ops2: this retired host did not answer", result.err)
+            self.assertIn("delete it from `hosts` and `retired`", result.err)
+        self.assertIn("The selected hosts and services match", self.deploy("--limit", "!ops2").out)
+        self.respond("10.0.0.2", "identify", status=0, reports=[{"kind": "host", "is_new": True}])
+        self.assertIn("No changes. The hosts match", self.deploy().out)
+
+    def report_apps(self, **actions):
+        """Lets each scheduler report an action for `db`."""
+        apps = [{"kind": "app", "resource": "db", "id": "db", "scheduler": name, "action": action, "health": "healthy"}
+                for name, action in actions.items()]
+        launchers = [{"kind": "launcher", "resource": name} for name in ("old", "new")]
+        self.respond("10.0.0.1", "probe", reports=apps + launchers)
+
+    def test_an_app_moves_without_its_data_only_if_that_is_declared(self):
+        nomad = 'image = debian, on = "ops1", memory = 1GiB, cpus = 1, provides = "nomad"'
+        self.source(more=f"""volume rows {{ size = 1GiB }}
+service old {{ {nomad}, ports {{ http = 4646 }} }}
+service new {{ {nomad}, ports {{ http = 5646 }} }}
+app db {{ on = old, image = debian, cpus = 1, memory = 64MiB, mounts {{ "/data" = rows }} }}
+""")
+        self.report_apps(old="keep")
+        self.deploy()
+        self.replace("on = old", "on = new")
+        self.report_apps(old="remove", new="add")
+        error = self.deploy(code=1).err
+        self.assertIn("error[HERD7052]", error)
+        self.assertIn("db would run on new without its data on old", error)
+        self.replace("size = 1GiB", 'size = 1GiB, previous { at = ["old:db/rows"], data = "leave" }')
+        self.deploy("--dry-run")
 
 
 class Rollback(History):

@@ -1,4 +1,6 @@
-"""Tests how `herdc plan` shows apps and jobs that move between schedulers."""
+"""Tests how `herdc plan` shows apps and jobs that move between schedulers, and how it guards their data."""
+import re
+
 from herdc import main
 from plan import Plan
 
@@ -8,7 +10,7 @@ machines ops { hosts = "ops1", address = "10.0.0.1", memory = 8GiB, cpus = 4 }
 service nomad { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", \
 ports { http = 4646, rpc = 4647 } }
 service marathon { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", \
-ports { http = 8080 } }
+ports { http = 8080 }, env { MARATHON_MESOS_ROLE = "m", MARATHON_MESOS_AUTHENTICATION_PRINCIPAL = "m" } }
 kubernetes k8s { context = "prod", namespace = "shop", nodes = ["10.0.2.1"] }
 app shop { on = nomad, image = std.debian.base, cpus = 1, memory = 64MiB, ports { http = 8080 } }
 app blog { on = marathon, image = std.debian.base, cpus = 1, memory = 64MiB }
@@ -85,6 +87,79 @@ class Moves(Plan):
         self.edit(TO_KUBERNETES)
         self.assertIn("HERD7052", self.herdc("plan").err)
         self.assertIn("--destroy", self.workloads()[0][2][-1])
+
+
+WITH_DATA = CLUSTER.partition("app shop")[0] + """\
+volume rows { size = 1GiB }
+volume files { host_path = "/srv/files" }
+app db { on = nomad, image = std.debian.base, cpus = 1, memory = 64MiB, mounts { "/data" = rows } }
+app wiki { on = nomad, image = std.debian.base, cpus = 1, memory = 64MiB, mounts { "/files" = files }, \
+constraints = [["hostname", "CLUSTER", "cow1"]] }
+"""
+AS_SERVICE = (("app wiki { on = nomad", "service wiki { on = ops"),
+              (', constraints = [["hostname", "CLUSTER", "cow1"]]', ""))
+
+
+class AppData(Plan):
+    def source(self):
+        return WITH_DATA
+
+    def start_from(self, *edits):
+        self.edit(*edits)
+        self.commit()
+
+    def assert_guarded(self, location, *edits, code="HERD7036"):
+        """The change is refused, and passes with either of the two fixes that the error offers."""
+        source = (self.directory / "cluster.herd").read_text()
+        self.edit(*edits)
+        result = self.herdc("plan")
+        self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), [code], result.err)
+        error = " ".join(result.err.split())
+        block, volume = re.search(r"add `(previous .*?)` to volume `(\S+)`", error).groups()
+        self.assertEqual(block, f'previous {{ at = ["{location}"], data = "leave" }}')
+        self.assert_code(self.herdc("plan", *re.search(r"`(--allow-data-change .*?)`", error)[1].split()), 0)
+        self.edit((f"volume {volume} {{", f"volume {volume} {{ {block},"))
+        self.assert_code(self.herdc("plan"), 0)
+        self.write("cluster.herd", source)
+
+    def test_on_each_scheduler(self):
+        for scheduler in "nomad", "marathon", "k8s":
+            with self.subTest(scheduler):
+                self.write("cluster.herd", WITH_DATA.replace("on = nomad", f"on = {scheduler}"))
+                if scheduler != "nomad":
+                    self.commit()
+                self.assert_guarded(f"{scheduler}:db/rows", ("app db {", "app store {"))
+                self.assert_guarded(f"{scheduler}:/srv/files", ("/srv/files", "/srv/wiki"))
+
+    def test_other_changes_of_an_app(self):
+        self.assert_guarded("nomad:db/rows", ("app db {", 'app db { group = "/shop",'))
+        self.assert_guarded("nomad:db/rows", ("volume rows", "volume tables"), ("= rows", "= tables"))
+        self.assert_guarded("nomad:db/rows", ("app db", "app pg"), ("volume rows", "volume pg-rows"),
+                            ("= rows", "= pg-rows"))
+        self.assert_guarded("nomad:db/rows", ('"/data"', '"/var/lib/data"'))
+        self.assert_guarded("nomad:db/rows", (', mounts { "/data" = rows }', ""))
+        self.assert_guarded("nomad:db/rows", ("size = 1GiB", 'external { driver = "rexray" }'))
+        self.assert_guarded("nomad:/srv/files", ("cow1", "cow2"))
+        self.assert_guarded("nomad:db/rows", ("db { on = nomad", "db { on = k8s"), code="HERD7052")
+
+    def test_another_namespace(self):
+        self.start_from(("db { on = nomad", "db { on = k8s"))
+        self.assert_guarded("k8s:db/rows", ('"shop"', '"store"'), code="HERD7052")
+
+    def test_an_app_becomes_a_service_and_back(self):
+        self.assert_guarded("nomad:/srv/files", *AS_SERVICE)
+        self.start_from(*AS_SERVICE)
+        self.assert_guarded("ops1:/srv/files", ("service wiki { on = ops", "app wiki { on = nomad"))
+
+    def test_changes_that_keep_the_data(self):
+        self.edit(("app wiki", "app docs"), ("volume files", "volume pages"), ("= files", "= pages"),
+                  ("size = 1GiB", "size = 2GiB"), ("app db {", "app db { instances = 2,"))
+        self.assert_code(self.herdc("plan"), 0)
+
+    def test_a_block_excuses_one_change(self):
+        self.start_from(("volume files {", 'volume files { previous { at = ["nomad:/srv/files"], data = "leave" },'))
+        self.edit(("cow1", "cow2"))
+        self.assertIn("error[HERD7036]", self.herdc("plan").err)
 
 
 if __name__ == "__main__":

@@ -54,6 +54,7 @@ def case(refusal, resources, variables=None, **hosts):
 RUNS_DB = (report("container", "db", service="db", volumes=["data"]),
            report("mount", "data", service="db", storage="/old"))
 NEW_PATH = report("service", "db", action="replace", abandons=["data"])
+LEAVES_DATA = report("app", action="remove", scheduler="old", needed_volumes=["files"])
 LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 
 CASES = {
@@ -82,6 +83,8 @@ CASES = {
     "left before": case("is on a", [db("b"), previous("leave", "a:/old")], b=host(data_on="a", used=["the block"])),
     "path is left": case(None, [db("a"), previous("leave", "a:/old")], a=host(*RUNS_DB, NEW_PATH)),
     "other path is left": case("another path", [db("a"), previous("leave", "a:/x")], a=host(*RUNS_DB, NEW_PATH)),
+    "app moves": case("data of files, which is on old", [], a=host(LEAVES_DATA), b=host(report("app", action="add"))),
+    "app has moved": case(None, [], a=host(LEAVES_DATA), b=host(report("app", action="keep"))),
     "move": case("declares a move", [db("b"), previous("move", "a:/old")], b=host()),
     "restore": case("declares a restore", [db("a"), previous("restore", "a:/old")], a=host()),
     "finished move": case(None, [db("b"), previous("move", "a:/old")], b=host(*RUNS_DB, data_on="b")),

@@ -142,7 +142,7 @@ class Fixture:
 class FixedResponse:
     """A server that sends the same response to every request."""
 
-    def __init__(self, status, body):
+    def __init__(self, status, body, address="127.0.0.1"):
         class Handler(http.server.BaseHTTPRequestHandler):
             def answer(self):
                 self.send_response(status)
@@ -155,8 +155,8 @@ class FixedResponse:
             def log_message(self, *_):
                 pass
 
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
+        self.server = http.server.ThreadingHTTPServer((address, 0), Handler)
+        self.url = f"http://{address}:{self.server.server_port}"
 
     def __enter__(self):
         threading.Thread(target=self.server.serve_forever, daemon=True).start()

@@ -1,14 +1,25 @@
 """More cases for launch.py: JSON reports, records, ownership, and the observed behaviour of a real Marathon."""
 import json
 
-from launch_fixture import check
+from launch_fixture import FixedResponse, check
 
 
-def declare(fixture, fields="", name="one", environment=None):
-    """Compiles the cluster with one app."""
+def declare(fixture, fields="", name="one", environment=None, more=""):
+    """Compiles the cluster with one app, and the further declarations in `more`."""
     head = (fixture.work / "cluster.herd").read_text().partition("\napp ")[0]
-    fixture.compile(source=f'{head}\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB, {fields} }}\n',
+    fixture.compile(source=f'{head}\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB, {fields} }}\n{more}\n',
                     environment=environment)
+
+
+def pool(url):
+    """Declares the agent on which the fake runs the first task."""
+    port = url.rpartition(":")[2]
+    return f"""
+service masters {{ image = std.debian.image, on = "ops1", memory = 1GiB, cpus = 1, provides = "mesos-master"
+  ports {{ http = 5050 }}
+  output zk = "zk://127.0.0.1:2181/mesos"
+}}
+slaves cattle {{ hosts = "cow0", address = "127.0.0.9", masters = masters, flags {{ port = {port} }} }}"""
 
 
 def started(fixture):
@@ -103,9 +114,43 @@ def case_rollback_keeps_one_writer(fixture):
     declare(fixture, 'replication = "single"')
     fixture.launch("--wait=0", "--no-rollback=one", code=3)
     fixture.control(hang=False)
-    fixture.launch("--rollback", "one")
+    fixture.launch("--rollback", "one", "--force=one")  # the fake has no agents
     app = fixture.app("one")
     check(app["upgradeStrategy"]["maximumOverCapacity"] == 0 and app["unreachableStrategy"] == "disabled", app)
+
+
+def case_data_stays_with_its_app(fixture):
+    """The locations that `herdc plan` prints are those that the launcher finds in Marathon's definitions."""
+    def launch(name, volume, code, host="cow1"):
+        declare(fixture, name=name, more=f'volume data {{ {volume}, allow HERD6372 because "a fake" }}',
+                fields=f'image = std.debian.image, mounts {{ "/data" = data }}, '
+                       f'constraints = [["hostname", "CLUSTER", "{host}"]]')
+        fixture.requests()
+        output = fixture.launch(code=code)
+        check(bool(fixture.changes()) == (code == 0), output)
+        return output
+
+    launch("one", 'host_path = "/srv/a"', 0)
+    check("in /srv/a on cow1" in launch("one", 'host_path = "/srv/a"', 1, "cow2"), "the old host is not named")
+    check('["marathon:/srv/a"]' in launch("one", "size = 1GiB", 1), "the old path is not named")
+    launch("one", 'size = 1GiB, previous { at = ["marathon:/srv/a"], data = "leave" }', 0)
+    check('["marathon:one/data"]' in launch("two", "size = 1GiB", 1), "the old app is not named")
+
+
+def case_silent_agent(fixture):
+    """Marathon still reports the task as running, as it does in the first 75 seconds of a partition."""
+    def declare_version(version):
+        declare(fixture, f'replication = "single", env {{ V = {version} }}', more=pool(agent.url))
+
+    with FixedResponse(200, b"", "127.0.0.9") as agent:
+        for version in 1, 2:
+            declare_version(version)
+            fixture.launch()
+    fixture.requests()
+    check("the agent on cow0 does not answer" in fixture.launch("--restart=one", code=1), "the agent is not named")
+    declare_version(3)
+    fixture.launch(code=1)
+    check(not fixture.changes(), "the app was changed")
 
 
 def case_restart_once(fixture):

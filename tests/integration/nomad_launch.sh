@@ -11,13 +11,13 @@ enter_nomad_host "$@"
 mkdir -p "$WORK/keys" /etc/nomad
 (
   cd "$WORK/keys"
-  export XDG_CONFIG_HOME=$WORK/config PATH=${HERDC%/*}:$PATH
+  export XDG_CONFIG_HOME=$WORK/config
   echo 'cluster keys {}' >cluster.herd
   printf 'secret nomad-%s {}\n' ca ca-key {server,client,reader}-tls gossip-key token >>cluster.herd
   bash "$root/compiler/backend/nomad/scripts/keys.sh" nomad >/dev/null
-  "$HERDC" secret get nomad-ca >/etc/nomad/ca.pem
-  "$HERDC" secret get nomad-server-tls >/etc/nomad/server.pem
-  "$HERDC" secret get nomad-token >/etc/nomad/token
+  herdc secret get nomad-ca >/etc/nomad/ca.pem
+  herdc secret get nomad-server-tls >/etc/nomad/server.pem
+  herdc secret get nomad-token >/etc/nomad/token
 )
 cat >"$WORK/server.hcl" <<'END'
 data_dir = "/var/lib/nomad"
@@ -73,7 +73,7 @@ pages() {
 }
 serves() { [[ $(pages) == "$1" ]]; }
 
-for part in strings updates jobs pruning; do
+for part in strings updates jobs pruning data; do
   # shellcheck source=/dev/null
   source "$here/nomad/$part.sh"
 done

@@ -76,6 +76,53 @@ END
 END
 }
 
+check_mounts() { # LIVE DESIRED OPTIONS STATUS CHANGES TEXT
+  write_file "$FAKE/scheduler/db.live" "$1"
+  write_file "$FAKE/scheduler/db.desired" "$2"
+  check_launch healthy '"recorded_digest": "old"' '' "${@:3}"
+}
+
+@test "a definition that lacks the app's data is refused" {
+  each_row check_mounts <<'END'
+    /srv/old,/data,rw  | /srv/new,/data,rw | | 1 | | previous { at = ["main:/srv/old"], data = "leave" }
+    /srv/old,/data,rw  | /srv/new,/data,rw | --rollback | 1 | | or use --allow-data-change=rows
+    /srv/old,/data,rw  | /srv/new,/data,rw | --dry-run --json | 0 | | "error":"it would run without its data in /data
+    /srv/old,/data,rw  | /srv/new,/data,rw | --allow-data-change=rows | 0 | replace db 2 |
+    /srv/left,/data,rw | /srv/new,/data,rw | | 0 | replace db 2 |
+    /srv/old,/data,ro  | /srv/new,/data,rw | | 0 | replace db 2 |
+    /srv/new,/old,rw   | /srv/new,/data,rw | | 1 | | or use --allow-data-change=/old
+    /srv/new,/data,rw,cow1 | /srv/new,/data,rw,cow2 | | 1 | | which remains in /srv/new on cow1
+END
+}
+
+check_successor() { # MOUNT_OF_THE_UNDECLARED_APP STATUS CHANGES TEXT
+  deployed old healthy
+  write_file "$FAKE/scheduler/list" 'old app'
+  write_file "$FAKE/scheduler/old.live" "$1"
+  write_file "$FAKE/scheduler/db.desired" /srv/new,/data,rw
+  write_file "$FAKE/scheduler/db.health" healthy
+  launch --monitor=0 db
+  assert_status "$2"
+  assert_changes "$3"
+  assert_output "$4"
+}
+
+@test "a new app does not replace an undeclared one without its data" {
+  each_row check_successor <<'END'
+    old/rows,/data,rw  | 1 | | which remains in old/rows
+    /srv/web,/data,rw  | 0 | add db 2 |
+    old/rows,/other,rw | 0 | add db 2 |
+END
+}
+
+@test "an app is not changed while its agent does not answer" {
+  export SILENT_HOST=cow1
+  each_row check_launch <<'END'
+    healthy | "recorded_digest": "old" | |            | 1 | | the agent on cow1 does not answer
+    healthy | "recorded_digest": "old" | | --force=db | 0 | replace db 2 |
+END
+}
+
 @test "an app that keeps crashing is rolled back, and those that depend on it are skipped" {
   deployed db crashing '"recorded_digest": "old"'
   launch db web
@@ -104,6 +151,10 @@ END
   launch --remove=old --remove=store
   assert_changes 'remove old'
   assert_output '/store: keep: no longer declared, but has persistent volumes'
+
+  write_file "$FAKE/scheduler/store.live" store/rows,/data,rw /srv/left,/cache,rw
+  launch --dry-run --json --remove=store
+  assert_output '"needed_volumes":["/data"]'
 }
 
 @test "a dry run reports another owner as JSON" {

@@ -6,6 +6,7 @@
 #   NAME            The live state, as an object for `load`
 #   NAME.health     Its health, or `crashing`. A launch does not change it, but a rollback makes it healthy.
 #   NAME.instances  The output of engine_instances
+#   NAME.live       The output of engine_mounts, with commas between the fields; likewise NAME.desired
 #
 # The engine logs each change as a call of `scheduler`.
 set -euo pipefail
@@ -22,6 +23,8 @@ engine_ping() { :; }
 engine_select() { set_id "/$name"; }
 engine_read() { set_declared new 2; }
 engine_instances() { cat "$live/$name.instances" 2>/dev/null || true; }
+engine_mounts() { sed 's/,/\t/g' "$live/$name.$1" 2>/dev/null || true; }
+engine_silent_hosts() { echo "${SILENT_HOST-}"; }
 engine_destroy() { changed destroy "$1"; }
 engine_explain() { set_causes 'no room'; }
 engine_abandon() { :; }
@@ -52,6 +55,7 @@ engine_health() {
 
 engine_apply() {
   if [[ $method != keep ]]; then
+    require_answering_hosts
     changed "$method" "$name" "$count"
   fi
 }
@@ -79,6 +83,10 @@ schedulers=('main -')
 workloads=('db main app' 'web main app' 'report main job')
 dependencies=([web]=db)
 missing_digests=([db]=${IMAGE_WITHOUT_DIGEST-})
+if [[ -e $live/db.desired ]]; then
+  data_mounts=(['db:/data']='rows local /srv/new' ['web:/data']='files - /srv/web')
+fi
+left_locations=(main:/srv/left)
 
 describe_engine fake Fake bash
 remove_options logs

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/backend/api/changes.h"
+#include "compiler/model/relocations.h"
 
 /// The rule of all plan checks about data: a change of it is an error unless the source or an option names
 /// the volume.
@@ -13,6 +14,13 @@ inline bool protects_data(const PlanScope& scope, const std::string& user,
                           const std::set<std::string>& volumes) {
   return scope.includes(user) && !std::ranges::includes(scope.changeable_volumes, volumes);
 }
+
+/// Returns the locations that a `previous` block gives up in the new revision, but not in the old one. A
+/// block therefore excuses no later change.
+model::DataLocations newly_left_locations(const Transition& transition);
+
+/// Returns the advice to write a `previous` block: "add `previous { … }` to volume `data`".
+std::string relocation_advice(const model::Model& model, const model::Relocation& relocation);
 
 /// Returns the last hint of such an error.
 inline std::string data_change_hint(const std::set<std::string>& volumes) {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/model/topology/model_diff.h"
+#include "compiler/backend/api/data_changes.h"
 
 namespace herdc::docker {
 namespace {
@@ -23,30 +23,17 @@ bool is_in_use(const MountsByHostName& mounts, const model::DataLocation& locati
          std::ranges::count(mounts.at(location.host), location.storage, &model::HostMount::path) > 0;
 }
 
-/// Returns the outermost block that gets `volume` from a component, or null if the volume is written in
-/// place.
-const model::Declaration* declaring_instance(const model::Model& model, const model::Declaration& volume) {
-  const auto* written = &volume;
-  for (auto id = volume.owner; id.valid(); id = model[id].owner) {
-    const auto declares = [span = written->span](Span body) {
-      return body.file == span.file && body.begin <= span.begin && span.end <= body.end;
-    };
-    if (volume.path.starts_with(model[id].path + ".") && std::ranges::any_of(model[id].made_from, declares)) {
-      written = &model[id];
-    }
-  }
-  return written == &volume ? nullptr : written;
-}
-
 }  // namespace
 
 DeclaredMoves::DeclaredMoves(const backend::Transition& transition)
     : before_(transition.before.model),
       after_(transition.after.model),
       old_mounts_(mounts_by_host_name(before_)),
-      new_mounts_(mounts_by_host_name(after_)) {
+      new_mounts_(mounts_by_host_name(after_)),
+      left_(backend::newly_left_locations(transition)) {
   const auto earlier = model::relocations_of(before_);
   for (const auto& relocation : model::relocations_of(after_)) {
+    if (relocation.action == model::Relocation::Action::leave) continue;
     for (const auto& location : relocation.from) {
       const auto is_same = [&](const auto& old) {
         return old.action == relocation.action && old.from.contains(location);
@@ -60,10 +47,6 @@ DeclaredMoves::DeclaredMoves(const backend::Transition& transition)
 
 void DeclaredMoves::add(const model::Relocation& relocation, const model::DataLocation& location) {
   using enum model::Relocation::Action;
-  if (relocation.action == leave) {
-    left_.insert(location);
-    return;
-  }
   // A deployment never overwrites data, so it needs a location that is new.
   if (std::ranges::all_of(relocation.to, [&](const auto& to) { return is_in_use(old_mounts_, to); })) return;
   if (relocation.action == move && !can_reach(location.host)) return;
@@ -105,13 +88,7 @@ std::string DeclaredMoves::advice(const model::HostMount& old, const model::Decl
       }
     }
   }
-  const auto* present = topology::find_by_name(after_, schema::BlockType::volume, volume.name);
-  if (present == nullptr) return fmt::format("add `{}` to any volume", relocation.text());
-  if (const auto* instance = declaring_instance(after_, *present)) {
-    return fmt::format("add `change {} {{ {} }}` to `{}`", present->path.substr(instance->path.size() + 1),
-                       relocation.text(), instance->path);
-  }
-  return fmt::format("add `{}` to volume `{}`", relocation.text(), present->path);
+  return backend::relocation_advice(after_, relocation);
 }
 
 }  // namespace herdc::docker

@@ -56,6 +56,7 @@ std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& em
       const auto note =
           fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host);
       emit(Event::finding(note).on(host));
+      identities[host] = answer.identity;
     } else if (!answer.ok() && !was_interrupted() && may_fail) {
       const auto warning = fmt::format("warning: continuing without {}{}: {}", host,
                                        is_retired ? ", so nothing is removed from it" : "", answer.reason());

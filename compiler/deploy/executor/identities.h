@@ -11,8 +11,8 @@ using Identities = std::map<std::string, IdentityReport>;
 /// Verifies SSH, sudo and the owner of each machine in the scope. Sends no secret, and changes nothing.
 ///
 /// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to. A
-/// host that is retired or `dispensable` causes only a warning, and gets no report. Neither does a host whose
-/// retirement is complete. A host in `lost` is left out only if it cannot be reached at all.
+/// host that is retired or `dispensable` causes only a warning, and gets no report. A host in `lost` is left
+/// out only if it cannot be reached at all. A host whose retirement is complete `is_new`.
 std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit,
                                          const Names& dispensable = {}, const Names& lost = {});
 

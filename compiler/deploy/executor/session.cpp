@@ -97,6 +97,7 @@ class Session {
     ending_.seconds = request_.elapsed_seconds();
     if (is_in_history() && !request_.maintenance) post_deployment(hosts_, final_entry(), ending_, emit_);
     Summary(hosts_.scope, plan_, ending_, emit_).show();
+    if (!request_.maintenance && scope_.misses_retirement()) return false;
     return ending_.has_succeeded && (!is_judged() || (ending_.judgement && ending_.judgement->has_passed()));
   }
 

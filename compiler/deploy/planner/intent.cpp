@@ -16,8 +16,8 @@ std::string intent_key(const model::PlanSuppression& suppression) {
   return fmt::format("allow {} in {}: {}", suppression.code, suppression.declaration, suppression.reason);
 }
 
-/// Returns the services and jobs that carry out a relocation. Any one on an old host may have to give up
-/// data.
+/// Returns the services, apps and jobs that carry out a relocation. Any one on an old host may have to give
+/// up data, and any one on a scheduler may have come from an old scheduler.
 Names affected_by(const Deployment& cluster, const model::Relocation& relocation) {
   Names names;
   for (const auto& service : cluster.services) {
@@ -25,6 +25,14 @@ Names affected_by(const Deployment& cluster, const model::Relocation& relocation
         relocation.action == model::Relocation::Action::leave &&
         std::ranges::any_of(relocation.from, [&](const auto& old) { return service.runs_on(old.host); });
     if (may_abandon || service.volumes.contains(relocation.volume)) names.insert(service.name);
+  }
+  const bool leaves_scheduler = std::ranges::any_of(cluster.launchers, [&](const auto& launcher) {
+    return std::ranges::count(relocation.from, launcher.name, &model::DataLocation::host) > 0;
+  });
+  for (const auto& launcher : cluster.launchers) {
+    for (const auto& [name, workload] : launcher.workloads) {
+      if (leaves_scheduler && !workload.volumes.empty()) names.insert(name);
+    }
   }
   return names;
 }

@@ -139,9 +139,12 @@ class LauncherPlanner {
     const bool has_started = std::ranges::any_of(
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
-    const bool is_accepted =
-        draft_.scope.waives(catalog::data_stays_on_scheduler.code, to.workloads.at(name).subjects);
-    if ((stops || !has_started) && !is_accepted) {
+    const auto is_declared = [&](const model::Relocation& one) {
+      return one.action == model::Relocation::Action::leave &&
+             std::ranges::count(one.from, from.name, &model::DataLocation::host) > 0;
+    };
+    // HERD7052 compares the locations, if the deployed source is known.
+    if ((stops || !has_started) && std::ranges::none_of(scope_.intent.relocations, is_declared)) {
       draft_.guard_data("", to.workloads.at(name).volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));
     }

@@ -38,7 +38,8 @@ struct Scope {
   Names restored_volumes = {};  ///< --restore
   Names deleted_copies = {};    ///< --delete-old-copy
   Names absent = {};  ///< the selected hosts that have left `hosts`, because they are down or fully retired
-  Names locked = {};  ///< the hosts that the command has locked, if that has a wider scope than this one
+  Names unretired = {};  ///< the retired hosts in `absent` that did not answer, so nothing is removed there
+  Names locked = {};     ///< the hosts that the command has locked, if that has a wider scope than this one
   Deployment::Intent intent = {};  ///< see `pending_intent`
 
   /// Returns whether --skip-check or a pending suppression turns off the hosts' counterpart of a plan check.
@@ -52,6 +53,8 @@ struct Scope {
   const Deployment::Service& service(const std::string& name) const;
   /// Returns whether `names` has a service, or the one of which it is a replica. It need not be declared.
   bool is_among(const std::string& service, const Names& names) const;
+  /// Returns whether a deployment should empty a retired host, but cannot.
+  bool misses_retirement() const { return only.empty() && !unretired.empty(); }
   /// Returns whether some hosts are left out.
   bool is_limited() const;
   /// Returns whether a service, job, agent pool or app is deployed. `only` implies replicas, and the jobs

@@ -38,7 +38,8 @@ void add_suppression(const ast::Allow& allow, Span region, bool is_in_declaratio
   const auto code = diagnostics::find_code(allow.code.text);
   if (!code) {
     sink.allow({{}, region, allow.code.span});  // reported later, when the intended code can be suggested
-  } else if (code->number == catalog::data_left_behind.code.number) {
+  } else if (code->number == catalog::data_left_behind.code.number ||
+             code->number == catalog::data_stays_on_scheduler.code.number) {
     sink.report(catalog::cannot_allow, allow.code.span, diagnostics::code_text(*code))
         .with_hint("add a `previous` block to the volume instead, as `herdc plan` prints it");
   } else if (is_plan_check(*code) && !is_in_declaration) {

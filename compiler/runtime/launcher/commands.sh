@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What each mode does with the current app or job, once its live state and its definition have been read.
-import common/messages launcher/current launcher/data launcher/engine launcher/health launcher/options launcher/owners
-import launcher/process launcher/report launcher/state launcher/tables
+import common/messages launcher/current launcher/data launcher/engine launcher/health launcher/mounts launcher/options
+import launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 readonly postponed=4   # the result for an app that is waited for last, and for everything that depends on it
 declare -gA results=() # the exit status of each launch, by name
@@ -84,6 +84,7 @@ command_launch() {
     start_deadline 120 # an app that is neither changed nor being deployed has no image to pull
   fi
 
+  guard_mounts
   guard_data
   announce
   if [[ -z $dry_run ]]; then
@@ -118,6 +119,7 @@ command_rollback() {
   [[ -z $blocker ]] || abort "$could_not_run" "cannot roll back $id: $blocker"
 
   set_method 'roll back'
+  guard_mounts
   guard_data
   announce
   [[ -z $dry_run ]] || return 0

@@ -84,9 +84,26 @@ guard_data() {
   fi
 
   [[ -n $problem ]] || return 0
-  [[ -n $dry_run ]] || abort "$failed" "$id: $problem"
-  set_error "$problem"
+  refuse_launch "$problem"
+}
+
+# refuse_launch PROBLEM: exits, or reports the problem in a dry run.
+refuse_launch() {
+  [[ -n $dry_run ]] || abort "$failed" "$id: $1"
+  set_error "$1"
   raise "$failed"
+}
+
+# Exits unless the hosts of the instances that cannot move answer. A scheduler needs some time to notice a partition.
+# If it has been asked to replace a task by then, it gives that task up and starts another one elsewhere. An engine
+# therefore calls this directly before its request.
+require_answering_hosts() {
+  local silent
+  [[ $kind == app && -n $exists ]] && ! is_among "${forced[@]}" || return 0
+  silent=$(engine silent_hosts) || exit
+  [[ -z $silent ]] || abort "$failed" "$id is not changed, because the agent on ${silent//$'\n'/, } does not answer," \
+    "and its task may still be running. Try again when the agent is back, or when $server reports it as unreachable." \
+    "If only this machine cannot reach it, use $(launch_option "--force=$name")."
 }
 
 # advise_on_copies HOSTS [ID...]: prints the fix for an app with too many volumes. The arguments are the unused ones.

@@ -14,6 +14,8 @@
 #   engine_health       Sets `health`, and the other variables that state.sh lists with it.
 #   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
 #   engine_destroy ID   Deletes one of them with its volumes.
+#   engine_mounts WHICH Prints the mounts of the `live` or the `desired` definition, as mounts.sh describes.
+#   engine_silent_hosts Prints the hosts of those instances that do not answer now, whatever the scheduler reports.
 #   engine_apply        Submits the definition and `record` as `method` requires.
 #   engine_wait         Waits for the result, for an app with await_healthy.
 #   engine_explain      Sets `causes` to the reasons why tasks are pending.

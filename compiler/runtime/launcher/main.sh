@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The steps of every ENGINE/launch.sh. engine.sh lists the functions that an engine supplies.
-import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/options launcher/owners
-import launcher/process launcher/report launcher/state launcher/tables
+import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/mounts
+import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 connected=''               # the scheduler that requests go to
 declare -gA is_declared=() # by SCHEDULER/NAME
@@ -33,6 +33,11 @@ connect() {
 # Runs the command on the current app or job, and reports it. `connect` must have been called.
 handle_connected() {
   engine fetch
+  if [[ $mode == launch && -z $exists ]] && declares_data; then
+    : >"$work/orphaned"
+    (each_undeclared add_orphaned_data)
+    engine fetch # the subshell has overwritten its files
+  fi
   check_owner
   if [[ -n $error ]]; then
     announce
@@ -82,8 +87,12 @@ handle_declared() {
 handle_all_declared() {
   local row
   for row in "${workloads[@]}"; do
-    select_workload "$row"
+    set_current "$row"
     is_declared["$scheduler/$name"]=yes
+  done
+
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
     if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
       handle_declared "$row"
     fi
@@ -98,33 +107,44 @@ handle_all_declared() {
 
 # --- Undeclared apps and jobs, and agents ---
 
-# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
-handle_undeclared() {
+# each_undeclared FUNCTION: calls a function with each app and job of this deployment that is no longer declared for
+# the current scheduler. `connect` must have been called.
+each_undeclared() {
   local row
   local -a rows
-  connect
   engine list >"$work/listed"
   mapfile -t rows <"$work/listed"
-  : >"$work/changes"
 
   for row in "${rows[@]}"; do
     [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
     select_workload "${row% *} $scheduler ${row#* }"
     [[ $mode != remove ]] || is_among "${removed[@]}" || continue
     engine fetch
-    is_ours || continue
-
-    set_method remove
-    if engine has_data && ! is_among "${destroyed[@]}"; then
-      mark_has_data
+    if is_ours; then
+      "$1"
     fi
-    announce
-    if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
-      engine remove
-      set_health absent
-    fi
-    report
   done
+}
+
+# Reports or removes the current app or job, which is no longer declared.
+handle_undeclared() {
+  local volumes
+  : >"$work/changes"
+  set_method remove
+  if engine has_data && ! is_among "${destroyed[@]}"; then
+    mark_has_data
+  fi
+  if [[ $kind == app && -n $json ]]; then
+    volumes=$(list_needed_volumes)
+    set_needed_volumes "$volumes"
+  fi
+
+  announce
+  if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
+    engine remove
+    set_health absent
+  fi
+  report
 }
 
 # Runs --drain or --undrain. The engine finds the agent by its name or by its address.
@@ -210,7 +230,8 @@ run_launcher() {
     [[ ${given[scheduler]:-$one} == "$one" ]] || continue
     set_scheduler "$one"
     if [[ $mode == @(launch|remove) && ${#selected[@]} == 0 ]]; then
-      handle_undeclared
+      connect
+      each_undeclared handle_undeclared
     fi
   done
   if [[ -n $json ]] && is_read_only; then

@@ -5,15 +5,17 @@ import common/messages launcher/current launcher/engine launcher/json launcher/o
 
 # The members of the current line that are not in state.sh.
 notes=''
-error=''     # why the app or job cannot be launched
-claimable='' # set if --take-over would overcome that
-has_data=''  # set if an undeclared app stays because of its volumes
+error=''          # why the app or job cannot be launched
+claimable=''      # set if --take-over would overcome that
+has_data=''       # set if an undeclared app stays because of its volumes
+needed_volumes='' # those of an undeclared app whose data is not given up, one per line
 
-reset_report() { notes='' error='' claimable='' has_data=''; }
+reset_report() { notes='' error='' claimable='' has_data='' needed_volumes=''; }
 set_notes() { notes=$1; }
 set_error() { error=$1; }
 mark_claimable() { claimable=yes; }
 mark_has_data() { has_data=yes; }
+set_needed_volumes() { needed_volumes=$1; }
 
 begin_report() {
   if [[ -n $json ]]; then
@@ -32,6 +34,7 @@ describe() {
     members+=(--arg hosts "$hosts")
   fi
   members+=(--arg resource "$name" --arg has_data "$has_data" --arg claimable "$claimable")
+  members+=(--arg needed_volumes "$needed_volumes")
   query changes -cRs "${members[@]}" launcher/describe.jq >"$work/line"
 }
 

@@ -25,6 +25,15 @@ launch 0
 launch 0 --rollback db
 same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
 
+log "the app is not taken away from its volume"
+cp cluster.herd "$WORK/with-data.herd"
+for change in 'app db from/app store from' '  mounts { "/data" = data }/'; do
+  edit "${change%/*}" "${change##*/}"
+  launch 1
+  assert_output 'without its data in /data, which remains in db/data'
+  cp "$WORK/with-data.herd" cluster.herd
+done
+
 log "pruning removes only this cluster's objects, and data only with --destroy"
 declare_only </dev/null
 remaining() {

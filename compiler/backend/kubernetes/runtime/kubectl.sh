@@ -51,7 +51,7 @@ list_owned() {
   if ! kubectl config get-contexts -- "$context" >/dev/null || ! fetch owned get "$kinds" --selector "$selector"; then
     abort "$could_not_run" "cannot list the objects of $scheduler with the context $context"
   fi
-  edit owned 'map(select(.metadata.ownerReferences == null) | {kind, metadata})'
+  edit owned 'map(select(.metadata.ownerReferences == null) | {kind, metadata, spec})'
 }
 
 # delete REFERENCE...: deletes objects, and waits until their pods are gone.

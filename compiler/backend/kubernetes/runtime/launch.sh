@@ -17,7 +17,7 @@ Environment:
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
     engine_health engine_instances engine_destroy engine_apply engine_wait engine_explain engine_abandon \
     engine_was_healthy engine_list engine_has_data engine_remove engine_previous engine_restore engine_run engine_logs \
-    engine_exec
+    engine_exec engine_mounts
   run_launcher "$@"
 }
 

@@ -53,6 +53,17 @@ engine_read() {
   set_declared "$new_digest" "$new_count"
 }
 
+# The manifest does not name the live object if the app is undeclared, or changes between Deployment and StatefulSet.
+engine_mounts() {
+  if [[ $1 == live ]]; then
+    query live --slurpfile owned "$work/owned" --arg instance "$instance" \
+      '. + ($owned[0] | map(select(.metadata.name == $instance))) | map(select(is_app))' >"$work/mounted"
+    query mounted kubernetes/mounts.jq
+  else
+    query desired kubernetes/mounts.jq
+  fi
+}
+
 # --- Secrets ---
 
 # Prints `KEY BASE64` for each key of the Secret. A key that ends in .env is the value of a variable.

@@ -1,7 +1,26 @@
 # shellcheck shell=bash
-# Draining Mesos agents. Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
+# Probing and draining Mesos agents. Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
-import launcher/current launcher/http launcher/json launcher/process launcher/retries
+import launcher/current launcher/http launcher/json launcher/options launcher/process launcher/retries
+import launcher/tables
+
+# agent_answers HOST: an agent with TLS closes the connection, for which curl exits with status 52 or 56.
+agent_answers() {
+  local address=${agent_addresses[$1]-${agent_addresses[${1%%.*}]-$1:5051}} code=0
+  curl --disable --silent --noproxy '*' --max-time 10 --max-filesize 4096 --output /dev/null \
+    "http://$address/health" || code=$?
+  [[ $code == @(0|52|56) ]]
+}
+
+# The master reports a task as running until its agent has missed all pings, which takes 75 seconds by default.
+# Source: Mesos 1.11, the flags --agent_ping_timeout and --max_agent_ping_timeouts.
+engine_silent_hosts() {
+  local host
+  for host in $(query_names live --arg destroyed "${destroyed[*]}" '[.app | select(is_bound).tasks[]?
+    | select(may_be_running and (.id | instance | IN($destroyed | splits(" ")) | not)).host] | unique[]'); do
+    agent_answers "$host" || echo "$host"
+  done
+}
 
 # Sends the further requests to the leading Mesos master, without Marathon's login.
 use_mesos() {

@@ -2,7 +2,7 @@
 # Changing apps.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import common/messages launcher/current launcher/health launcher/http launcher/json launcher/options launcher/process
-import launcher/engine launcher/retries launcher/state marathon/state marathon/tasks
+import launcher/data launcher/engine launcher/retries launcher/state marathon/state marathon/tasks
 
 update='' # what must be submitted: definition, instances or nothing
 locks=''  # describes the deployments that lock the app
@@ -85,6 +85,9 @@ change() {
     overrides=yes
   fi
   while :; do
+    if [[ $method != remove ]]; then
+      require_answering_hosts
+    fi
     old_version=$live_version
     retry "$1" "$2" "$(true_or_false "$overrides")" || abort "$failed" "Marathon rejected $id: $reason"
     [[ $status == 409 ]] || break

@@ -1,7 +1,7 @@
 # Prints the instances of the live app, as launcher/data.sh describes. The stopped instances of an app with a
 # persistent volume remain as tasks. Those that exceed its count are unused.
 def use:
-  if state | IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN") then "lost"
+  if is_lost then "lost"
   elif is_alive then "used"
   else "unused" end;
 

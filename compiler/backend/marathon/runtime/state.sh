@@ -53,6 +53,8 @@ find_changes() {
     | .app | del(.instances) | compared($desired) | differences($desired)'
 }
 
+engine_mounts() { query "$1" --arg name "$name" marathon/mounts.jq; }
+
 engine_list() {
   fetch apps /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
   query apps --arg cluster "$cluster" \

@@ -7,6 +7,8 @@
 
 def state: .state // "TASK_RUNNING";
 def is_alive: state | IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING");
+def is_lost: state | IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN");
+def may_be_running: is_alive or is_lost or state == "TASK_KILLING";
 def results:
   .startedAt as $start
   | [.healthCheckResults[]? | objects | select(([.lastSuccess, .lastFailure] | max // $start) >= $start)];

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Comparing, registering and rolling back jobs.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
-import launcher/current launcher/health launcher/http launcher/json launcher/options launcher/process launcher/state
-import nomad/apps nomad/batch nomad/data nomad/job
+import launcher/current launcher/data launcher/health launcher/http launcher/json launcher/options launcher/process
+import launcher/state nomad/apps nomad/batch nomad/data nomad/job
 
 # Gives the desired job its count, sets `method` and adds the changes. Nomad compares the jobs, so its defaults do not
 # count as differences.
@@ -77,6 +77,7 @@ engine_wait() {
 # Registers the desired job, and waits until the scheduler has seen it. Registering the same job again changes nothing.
 register() {
   local evaluation
+  require_answering_hosts
   edit desired --arg line "herdc: $record" '.Job |= with_record_line($line)'
   api POST "/v1/job/$job" desired
   evaluation=$(query_names response '.EvalID // ""')

@@ -75,6 +75,19 @@ engine_instances() {
     --arg prefix "$job." nomad/instances.jq
 }
 
+engine_mounts() { query "$1" --arg name "$name" nomad/mounts.jq; }
+
+# A server forwards this request to the client.
+engine_silent_hosts() {
+  local node
+  holds live '.TaskGroups[0].Disconnect.Replace == false' || return 0
+  fetch placed "/v1/job/$job/allocations"
+  for node in $(query_names placed '[.[]? | select(.ClientStatus | IN("pending", "running")).NodeID] | unique[]'); do
+    send "/v1/client/stats?node_id=$node" --fail --max-time 10 --output /dev/null 2>/dev/null ||
+      query placed --arg node "$node" 'first(.[] | select(.NodeID == $node)).NodeName'
+  done
+}
+
 # engine_destroy JOB@CLIENT: Nomad gives up an unreachable task only together with its client.
 engine_destroy() {
   local node_prefix=${1##*@} node volume

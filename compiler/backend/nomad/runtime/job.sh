@@ -14,6 +14,9 @@ engine_select() {
   read -ra secrets <<<"${details#"$trigger"}"
 }
 
+# set_job ID: for a job that need not be declared.
+set_job() { job=$1; }
+
 fetch_live() { fetch live "/v1/job/$job"; }
 
 engine_fetch() {

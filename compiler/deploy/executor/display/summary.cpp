@@ -68,7 +68,9 @@ void Summary::show_deployment() const {
 
   Names changed;
   for (const auto& step : plan_.stages | std::views::join) changed.insert(step.host);
-  if (changed.empty()) {
+  if (changed.empty() && scope_.misses_retirement()) {
+    say("The hosts that have answered match the source.");
+  } else if (changed.empty()) {
     say(fmt::format("No changes. The {} match the source.",
                     is_partial() ? "selected hosts and services" : "hosts"));
   } else if (ending_.is_dry_run) {
@@ -83,6 +85,12 @@ void Summary::show_deployment() const {
   }
   if (!urls.empty() && !ending_.is_dry_run) say("Routes:", urls);
   if (!ending_.is_dry_run) show_judgement();
+  if (!scope_.misses_retirement()) return;
+  for (const auto& host : scope_.unretired) {
+    emit_(Event::error("this retired host did not answer, so it may still have its containers and secrets",
+                       {"Deploy again when it answers."})
+              .on(host));
+  }
 }
 
 void Summary::show_judgement() const {
@@ -141,7 +149,11 @@ bool Summary::is_partial() const {
   const auto lacks_host = [](const Deployment::Launcher& launcher) {
     return launcher.hosts.empty() && !launcher.workloads.empty();
   };
-  return scope_.is_limited() || !scope_.only.empty() || !scope_.cluster.unpinned.empty() ||
+  const auto is_excluded = [&](const Deployment::Host& host) {
+    return host.is_retired && !scope_.hosts.contains(host.name) && !scope_.absent.contains(host.name);
+  };
+  return scope_.is_limited() || std::ranges::any_of(scope_.cluster.hosts, is_excluded) ||
+         !scope_.only.empty() || !scope_.cluster.unpinned.empty() ||
          std::ranges::any_of(scope_.cluster.launchers, lacks_host);
 }
 

@@ -16,10 +16,10 @@ if is_selected move; then
   refused "Restore to another path" herdc deploy --yes
   change cluster.herd '/db" }' '/db2" }'
 fi
-release "Restore the shop on ops100"
+release "Restore the shop on ops100" ops110
 await_writes
 assert_restored rows db-data "$backup_time" "$loss_time"
 assert_restored uploads uploads "$backup_time" "$loss_time"
 end_period "the death of a host"
 forget_previous
-release "Forget the restore"
+release "Forget the restore" ops110

@@ -67,11 +67,17 @@ declare_previous() {
 
 forget_previous() { sed -Ei 's/previous \{[^}]*\}, //' "$source/cluster.herd"; }
 
-# release MESSAGE: commits the project and deploys it. Sets $deployment_log, and $output to that of `herdc status`.
+# release MESSAGE [DEAD_HOST]: commits the project and deploys it. Sets $deployment_log, and $output to that of
+# `herdc status`.
 release() {
   run_hook 0
   commit "$1"
-  deploy --build-network host --wait 300
+  if (($# > 1)); then # the deployment cannot empty this retired host
+    refused "$2: this retired host did not answer" herdc deploy --yes --build-network host --wait 300
+    [[ $(grep -c 'error:' <<<"$output") == 1 ]] || fail "the deployment has other errors: $output"
+  else
+    deploy --build-network host --wait 300
+  fi
   deployment_log=$output
   show_output
   if [[ -n $(on workstation git status --short) ]]; then
