@@ -147,14 +147,15 @@ Rows agent_addresses_of(const model::Model& model, std::string_view engine) {
     }
   }
   Rows rows;
-  if (reasons.empty() || !schema::traits_of(engine).uses_mesos) return rows;
+  if (reasons.empty()) return rows;
   for (const auto& agent : topology::agents_of(model)) {
     const model::SlavesView pool(model[agent.pool]);
     const auto& host = model.hosts[agent.host];
     const auto port = topology::agent_port(model, *pool, agent.host);
     if (!port) continue;
     Row row{fmt::format("{}:{}", host.address.empty() ? host.name : host.address, port->number), reasons};
-    row.origins.insert(row.origins.end(), {pool->span, host.span, pool.address().span(), port->span});
+    row.origins.insert(row.origins.end(),
+                       {pool->span, host.span, pool.address().span(), pool.flags().span(), port->span});
     rows.emplace(topology::agent_flag_text(*pool, "hostname", agent.host).value_or(host.name),
                  std::move(row));
   }
@@ -163,16 +164,13 @@ Rows agent_addresses_of(const model::Model& model, std::string_view engine) {
 
 void add_data_tables(artifact::Lines& lines, const model::Model& model, std::string_view engine) {
   if (!schema::traits_of(engine).runs_apps) return;
-  if (const auto rows = data_mounts_of(model); !rows.empty()) {
-    add_map(lines, "The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.",
-            "data_mounts", rows);
-  }
-  if (const auto rows = left_locations_of(model); !rows.empty()) {
-    add_table(lines, "The data that a `previous` block leaves behind.", "left_locations", rows);
-  }
-  if (const auto rows = agent_addresses_of(model, engine); !rows.empty()) {
-    add_map(lines, "The addresses of the agents.", "agent_addresses", rows);
-  }
+  add_map(lines, "The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.",
+          "data_mounts", data_mounts_of(model));
+  add_table(lines, "The data that a `previous` block leaves behind.", "left_locations",
+            left_locations_of(model));
+  if (!schema::traits_of(engine).uses_mesos) return;
+  add_map(lines, "The addresses of the agents, if an app must not run twice.", "agent_addresses",
+          agent_addresses_of(model, engine));
 }
 
 void add_tables(artifact::Lines& lines, const LaunchScript& script, const model::Model& model) {

@@ -197,8 +197,9 @@ app maps {
         found = self.herdc("plan").err
         self.assertIn(f"cluster.herd:{line}:5: warning[HERD7037]: removing app `maps` loses the data", found)
         self.assertIn("app maps {\n", found)
-        finding, = json.loads(self.herdc("plan", "--format=json").out)["findings"]
-        self.assertEqual(finding["location"], f"cluster.herd:{line} in old revision")
+        self.assertIn("error[HERD7036]: `geodata` will start with an empty `/data`", found)
+        findings = json.loads(self.herdc("plan", "--format=json").out)["findings"]
+        self.assertIn(f"cluster.herd:{line} in old revision", [finding["location"] for finding in findings])
 
     def test_a_cluster_of_another_name(self):
         self.edit(("cluster demo", "cluster live"))

@@ -9,7 +9,7 @@ def without_internal_names:
 
 $ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
 | (.has_data, .claimable) |= (. != "")
-| .needed_volumes |= lines
+| .needed_volumes |= (. // "" | lines)
 | .hosts |= (. // "" | split(" "))
 | .changed_secrets |= (split(" ") | unique)
 | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
