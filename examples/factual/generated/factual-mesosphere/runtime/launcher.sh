@@ -8,8 +8,8 @@
 add_runtime_file launcher/commands.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What each mode does with the current app or job, once its live state and its definition have been read.
-import common/messages launcher/current launcher/data launcher/engine launcher/health launcher/options launcher/owners
-import launcher/process launcher/report launcher/state launcher/tables
+import common/messages launcher/current launcher/data launcher/engine launcher/health launcher/mounts launcher/options
+import launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 readonly postponed=4   # the result for an app that is waited for last, and for everything that depends on it
 declare -gA results=() # the exit status of each launch, by name
@@ -92,6 +92,7 @@ command_launch() {
     start_deadline 120 # an app that is neither changed nor being deployed has no image to pull
   fi
 
+  guard_mounts
   guard_data
   announce
   if [[ -z $dry_run ]]; then
@@ -126,6 +127,7 @@ command_rollback() {
   [[ -z $blocker ]] || abort "$could_not_run" "cannot roll back $id: $blocker"
 
   set_method 'roll back'
+  guard_mounts
   guard_data
   announce
   [[ -z $dry_run ]] || return 0
@@ -335,9 +337,26 @@ guard_data() {
   fi
 
   [[ -n $problem ]] || return 0
-  [[ -n $dry_run ]] || abort "$failed" "$id: $problem"
-  set_error "$problem"
+  refuse_launch "$problem"
+}
+
+# refuse_launch PROBLEM: exits, or reports the problem in a dry run.
+refuse_launch() {
+  [[ -n $dry_run ]] || abort "$failed" "$id: $1"
+  set_error "$1"
   raise "$failed"
+}
+
+# Exits unless the hosts of the instances that cannot move answer. A scheduler needs some time to notice a partition.
+# If it has been asked to replace a task by then, it gives that task up and starts another one elsewhere. An engine
+# therefore calls this directly before its request.
+require_answering_hosts() {
+  local silent
+  [[ $kind == app && -n $exists ]] && ! is_among "${forced[@]}" || return 0
+  silent=$(engine silent_hosts) || exit
+  [[ -z $silent ]] || abort "$failed" "$id is not changed, because the agent on ${silent//$'\n'/, } does not answer," \
+    "and its task may still be running. Try again when the agent is back, or when $server reports it as unreachable." \
+    "If only this machine cannot reach it, use $(launch_option "--force=$name")."
 }
 
 # advise_on_copies HOSTS [ID...]: prints the fix for an app with too many volumes. The arguments are the unused ones.
@@ -377,6 +396,7 @@ def without_internal_names:
 
 $ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
 | (.has_data, .claimable) |= (. != "")
+| .needed_volumes |= (. // "" | lines)
 | .hosts |= (. // "" | split(" "))
 | .changed_secrets |= (split(" ") | unique)
 | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
@@ -402,6 +422,8 @@ add_runtime_file launcher/engine.sh <<'END_OF_RUNTIME_FILE'
 #   engine_health       Sets `health`, and the other variables that state.sh lists with it.
 #   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
 #   engine_destroy ID   Deletes one of them with its volumes.
+#   engine_mounts WHICH Prints the mounts of the `live` or the `desired` definition, as mounts.sh describes.
+#   engine_silent_hosts Prints the hosts of those instances that do not answer now, whatever the scheduler reports.
 #   engine_apply        Submits the definition and `record` as `method` requires.
 #   engine_wait         Waits for the result, for an app with await_healthy.
 #   engine_explain      Sets `causes` to the reasons why tasks are pending.
@@ -824,8 +846,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file launcher/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The steps of every ENGINE/launch.sh. engine.sh lists the functions that an engine supplies.
-import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/options launcher/owners
-import launcher/process launcher/report launcher/state launcher/tables
+import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/mounts
+import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 connected=''               # the scheduler that requests go to
 declare -gA is_declared=() # by SCHEDULER/NAME
@@ -857,6 +879,11 @@ connect() {
 # Runs the command on the current app or job, and reports it. `connect` must have been called.
 handle_connected() {
   engine fetch
+  if [[ $mode == launch && -z $exists ]] && declares_data; then
+    : >"$work/orphaned"
+    (each_undeclared add_orphaned_data)
+    engine fetch # the subshell has overwritten its files
+  fi
   check_owner
   if [[ -n $error ]]; then
     announce
@@ -906,8 +933,12 @@ handle_declared() {
 handle_all_declared() {
   local row
   for row in "${workloads[@]}"; do
-    select_workload "$row"
+    set_current "$row"
     is_declared["$scheduler/$name"]=yes
+  done
+
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
     if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
       handle_declared "$row"
     fi
@@ -922,33 +953,44 @@ handle_all_declared() {
 
 # --- Undeclared apps and jobs, and agents ---
 
-# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
-handle_undeclared() {
+# each_undeclared FUNCTION: calls a function with each app and job of this deployment that is no longer declared for
+# the current scheduler. `connect` must have been called.
+each_undeclared() {
   local row
   local -a rows
-  connect
   engine list >"$work/listed"
   mapfile -t rows <"$work/listed"
-  : >"$work/changes"
 
   for row in "${rows[@]}"; do
     [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
     select_workload "${row% *} $scheduler ${row#* }"
     [[ $mode != remove ]] || is_among "${removed[@]}" || continue
     engine fetch
-    is_ours || continue
-
-    set_method remove
-    if engine has_data && ! is_among "${destroyed[@]}"; then
-      mark_has_data
+    if is_ours; then
+      "$1"
     fi
-    announce
-    if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
-      engine remove
-      set_health absent
-    fi
-    report
   done
+}
+
+# Reports or removes the current app or job, which is no longer declared.
+handle_undeclared() {
+  local volumes
+  : >"$work/changes"
+  set_method remove
+  if engine has_data && ! is_among "${destroyed[@]}"; then
+    mark_has_data
+  fi
+  if [[ $kind == app && -n $json ]]; then
+    volumes=$(list_needed_volumes)
+    set_needed_volumes "$volumes"
+  fi
+
+  announce
+  if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
+    engine remove
+    set_health absent
+  fi
+  report
 }
 
 # Runs --drain or --undrain. The engine finds the agent by its name or by its address.
@@ -1034,13 +1076,120 @@ run_launcher() {
     [[ ${given[scheduler]:-$one} == "$one" ]] || continue
     set_scheduler "$one"
     if [[ $mode == @(launch|remove) && ${#selected[@]} == 0 ]]; then
-      handle_undeclared
+      connect
+      each_undeclared handle_undeclared
     fi
   done
   if [[ -n $json ]] && is_read_only; then
     return 0
   fi
   return "$exit_status"
+}
+END_OF_RUNTIME_FILE
+
+# ==== launcher/mounts.sh ==============================================================================================
+add_runtime_file launcher/mounts.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Refusing a definition that would take an app away from its data. diff/app_data.cpp has these rules for two sources.
+#
+# `engine_mounts live|desired` prints STORAGE, PATH, MODE and PIN for each mount of the current app, separated by tabs:
+#
+#   STORAGE  A path on the host, DRIVER/NAME for an external volume, or APP/VOLUME for a persistent one
+#   PATH     The path in the container
+#   MODE     rw or ro
+#   PIN      The host name or the pattern to which the app is constrained, if any
+import common/lists launcher/current launcher/data launcher/engine launcher/options launcher/process launcher/state
+import launcher/tables
+
+# Copies the mounts whose data the source does not leave behind.
+select_needed_data() {
+  local storage path mode pin
+  while IFS=$'\t' read -r storage path mode pin; do
+    if [[ $mode == rw && $storage != *.sock ]] && ! is_listed "$scheduler:$storage" "${left_locations[@]}"; then
+      printf '%s\t%s\t%s\n' "$storage" "$path" "$pin"
+    fi
+  done
+}
+
+# find_volume_name PATH: returns in REPLY the name of the volume that the current app declares at a path, or the path.
+find_volume_name() {
+  REPLY=${data_mounts["$name:$1"]-}
+  REPLY=${REPLY%% *}
+  REPLY=${REPLY:-$1}
+}
+
+declares_data() { [[ " ${!data_mounts[*]}" == *" $name:"* ]]; }
+
+is_declared_source() {
+  local row
+  for row in "${data_mounts[@]}"; do
+    [[ ${row#* * } != "$1" ]] || return 0
+  done
+  return 1
+}
+
+# Adds the data of the current app, which is no longer declared, to $work/orphaned, unless another app has it now.
+add_orphaned_data() {
+  local storage path
+  [[ $kind == app ]] || return 0
+  engine mounts live | select_needed_data | while IFS=$'\t' read -r storage path _; do
+    is_declared_source "$storage" || printf '%s\t%s\n' "$storage" "$path"
+  done >>"$work/orphaned"
+}
+
+# Prints the names of the volumes that the current app has on this scheduler, and that nothing gives up.
+list_needed_volumes() {
+  local path
+  engine mounts live | select_needed_data | while IFS=$'\t' read -r _ path _; do
+    find_volume_name "$path"
+    is_listed "$REPLY" "${changeable_volumes[@]}" || printf '%s\n' "$REPLY"
+  done
+}
+
+# keeps_data STORAGE PATH PIN: tests whether $work/mounts has this mount, and has it on the same host if that matters.
+keeps_data() {
+  local storage path pin
+  while IFS=$'\t' read -r storage path _ pin; do
+    [[ $storage == "$1" && $path == "$2" ]] || continue
+    [[ -z $3 || $pin == "$3" || ${data_mounts["$name:$path"]-} != *' local '* ]]
+    return
+  done <"$work/mounts"
+  return 1
+}
+
+# Writes the data that the current app should have to $work/needed. A new app may be a renamed one, so it should have
+# that of the undeclared apps at the same paths.
+find_needed_data() {
+  local storage path
+  engine mounts live | select_needed_data >"$work/needed"
+  [[ -z $exists && ! -s $work/needed ]] && declares_data || return 0
+  while IFS=$'\t' read -r storage path; do
+    if [[ -n ${data_mounts["$name:$path"]-} ]]; then
+      printf '%s\t%s\n' "$storage" "$path"
+    fi
+  done <"$work/orphaned" >"$work/needed"
+}
+
+# Exits if the desired definition lacks data that the app has now. A dry run reports that instead.
+guard_mounts() {
+  local storage path pin problem=''
+  [[ $kind == app && $method != keep ]] || return 0
+  find_needed_data
+  [[ -s $work/needed ]] || return 0
+
+  engine mounts desired >"$work/mounts"
+  while IFS=$'\t' read -r storage path pin; do
+    find_volume_name "$path"
+    if keeps_data "$storage" "$path" "$pin" || is_listed "$REPLY" "${changeable_volumes[@]}"; then
+      continue
+    fi
+    problem+="${problem:+$'\n'}it would run without its data in $path, which remains in $storage${pin:+ on $pin}."
+    problem+=" If you copy the data yourself, or it is not needed, add"
+    problem+=" \`previous { at = [\"$scheduler:$storage\"], data = \"leave\" }\` to a volume,"
+    problem+=" or use --allow-data-change=$REPLY."
+  done <"$work/needed"
+  [[ -n $problem ]] || return 0
+  refuse_launch "$problem"
 }
 END_OF_RUNTIME_FILE
 
@@ -1076,7 +1225,7 @@ options=(
   'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
   'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
   'no-rollback=APP Leave a failed version of APP in place'
-  'force=APP Override a deployment of APP that is in progress'
+  'force=APP Override a deployment of APP that is in progress, and do not test whether its agents answer'
   'adopt=NAME Claim a declared app or job that was created manually'
   'take-over=OWNER Claim the declared apps and jobs of OWNER, which is another cluster, environment or project'
   'scheduler=NAME Act only on this scheduler'
@@ -1384,15 +1533,17 @@ import common/messages launcher/current launcher/engine launcher/json launcher/o
 
 # The members of the current line that are not in state.sh.
 notes=''
-error=''     # why the app or job cannot be launched
-claimable='' # set if --take-over would overcome that
-has_data=''  # set if an undeclared app stays because of its volumes
+error=''          # why the app or job cannot be launched
+claimable=''      # set if --take-over would overcome that
+has_data=''       # set if an undeclared app stays because of its volumes
+needed_volumes='' # those of an undeclared app whose data is not given up, one per line
 
-reset_report() { notes='' error='' claimable='' has_data=''; }
+reset_report() { notes='' error='' claimable='' has_data='' needed_volumes=''; }
 set_notes() { notes=$1; }
 set_error() { error=$1; }
 mark_claimable() { claimable=yes; }
 mark_has_data() { has_data=yes; }
+set_needed_volumes() { needed_volumes=$1; }
 
 begin_report() {
   if [[ -n $json ]]; then
@@ -1411,6 +1562,7 @@ describe() {
     members+=(--arg hosts "$hosts")
   fi
   members+=(--arg resource "$name" --arg has_data "$has_data" --arg claimable "$claimable")
+  members+=(--arg needed_volumes "$needed_volumes")
   query changes -cRs "${members[@]}" launcher/describe.jq >"$work/line"
 }
 
@@ -1651,4 +1803,8 @@ declare -gA default_waits=()    # the default of --wait, for the apps that need 
 declare -gA missing_digests=()  # the image of each app or job whose definition lacks the digest of its build
 declare -gA secret_files=()     # the paths of the secrets that are not read from HERD_SECRETS
 declare -gA secret_templates=() # the strings that contain secrets
+
+declare -gA data_mounts=()     # "VOLUME local|- SOURCE" for each writable mount of an app, by APP:PATH
+declare -gA agent_addresses=() # ADDRESS:PORT by host name, for an engine that asks its agents directly
+left_locations=()              # SCHEDULER:STORAGE for the data that a `previous` block leaves behind
 END_OF_RUNTIME_FILE

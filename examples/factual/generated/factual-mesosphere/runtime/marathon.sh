@@ -7,9 +7,28 @@
 # ==== marathon/agents.sh ==============================================================================================
 add_runtime_file marathon/agents.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Draining Mesos agents. Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
+# Probing and draining Mesos agents. Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
-import launcher/current launcher/http launcher/json launcher/process launcher/retries
+import launcher/current launcher/http launcher/json launcher/options launcher/process launcher/retries
+import launcher/tables
+
+# agent_answers HOST: an agent with TLS closes the connection, for which curl exits with status 52 or 56.
+agent_answers() {
+  local address=${agent_addresses[$1]-${agent_addresses[${1%%.*}]-$1:5051}} code=0
+  curl --disable --silent --noproxy '*' --max-time 10 --max-filesize 4096 --output /dev/null \
+    "http://$address/health" || code=$?
+  [[ $code == @(0|52|56) ]]
+}
+
+# The master reports a task as running until its agent has missed all pings, which takes 75 seconds by default.
+# Source: Mesos 1.11, the flags --agent_ping_timeout and --max_agent_ping_timeouts.
+engine_silent_hosts() {
+  local host
+  for host in $(query_names live --arg destroyed "${destroyed[*]}" '[.app | select(is_bound).tasks[]?
+    | select(may_be_running and (.id | instance | IN($destroyed | splits(" ")) | not)).host] | unique[]'); do
+    agent_answers "$host" || echo "$host"
+  done
+}
 
 # Sends the further requests to the leading Mesos master, without Marathon's login.
 use_mesos() {
@@ -76,7 +95,7 @@ add_runtime_file marathon/commands.sh <<'END_OF_RUNTIME_FILE'
 # Changing apps.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import common/messages launcher/current launcher/health launcher/http launcher/json launcher/options launcher/process
-import launcher/engine launcher/retries launcher/state marathon/state marathon/tasks
+import launcher/data launcher/engine launcher/retries launcher/state marathon/state marathon/tasks
 
 update='' # what must be submitted: definition, instances or nothing
 locks=''  # describes the deployments that lock the app
@@ -159,6 +178,9 @@ change() {
     overrides=yes
   fi
   while :; do
+    if [[ $method != remove ]]; then
+      require_answering_hosts
+    fi
     old_version=$live_version
     retry "$1" "$2" "$(true_or_false "$overrides")" || abort "$failed" "Marathon rejected $id: $reason"
     [[ $status == 409 ]] || break
@@ -305,7 +327,7 @@ add_runtime_file marathon/instances.jq <<'END_OF_RUNTIME_FILE'
 # Prints the instances of the live app, as launcher/data.sh describes. The stopped instances of an app with a
 # persistent volume remain as tasks. Those that exceed its count are unused.
 def use:
-  if state | IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN") then "lost"
+  if is_lost then "lost"
   elif is_alive then "used"
   else "unused" end;
 
@@ -338,7 +360,7 @@ launch_main() {
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
     engine_health engine_instances engine_destroy engine_apply engine_wait engine_explain engine_abandon \
     engine_was_healthy engine_list engine_has_data engine_remove engine_previous engine_restore engine_drain \
-    engine_undrain
+    engine_undrain engine_mounts engine_silent_hosts
   run_launcher "$@"
 }
 
@@ -352,6 +374,21 @@ engine_connect() {
 }
 
 engine_select() { set_id "/${name//_//}"; }
+END_OF_RUNTIME_FILE
+
+# ==== marathon/mounts.jq ==============================================================================================
+add_runtime_file marathon/mounts.jq <<'END_OF_RUNTIME_FILE'
+# Prints the mounts of the app $name, as launcher/mounts.sh describes. A persistent volume is created in the sandbox,
+# and a second entry with that relative `hostPath` mounts it.
+.app // .
+| [.constraints[]? | select(.[0] | IN("hostname", "@hostname"))
+    | select(.[1] | ascii_upcase | IN("CLUSTER", "IS", "LIKE"))[2] | select(length > 0)][0] as $pin
+| [.container.volumes[]? | select(.persistent).containerPath] as $persistent
+| .container.volumes[]?
+| (if .external then "\(.external.options["dvdi/driver"])/\(.external.name)"
+   elif .hostPath | IN($persistent[]) then "\($name)/\(.hostPath)"
+   else .hostPath | strings | select(startswith("/")) end) as $storage
+| [$storage, .containerPath, (.mode | ascii_downcase), $pin] | join("\t")
 END_OF_RUNTIME_FILE
 
 # ==== marathon/normal.jq ==============================================================================================
@@ -570,6 +607,8 @@ find_changes() {
     | .app | del(.instances) | compared($desired) | differences($desired)'
 }
 
+engine_mounts() { query "$1" --arg name "$name" marathon/mounts.jq; }
+
 engine_list() {
   fetch apps /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
   query apps --arg cluster "$cluster" \
@@ -592,6 +631,8 @@ add_runtime_file marathon/tasks.jq <<'END_OF_RUNTIME_FILE'
 
 def state: .state // "TASK_RUNNING";
 def is_alive: state | IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING");
+def is_lost: state | IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN");
+def may_be_running: is_alive or is_lost or state == "TASK_KILLING";
 def results:
   .startedAt as $start
   | [.healthCheckResults[]? | objects | select(([.lastSuccess, .lastFailure] | max // $start) >= $start)];

@@ -38,4 +38,12 @@ declare -A secret_files=(
 declare -A secret_templates=(
 )
 
+# The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.
+declare -A data_mounts=(
+)
+
+# The data that a `previous` block leaves behind.
+left_locations=(
+)
+
 launch_main "$@"

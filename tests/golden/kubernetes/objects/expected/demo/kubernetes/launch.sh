@@ -47,4 +47,14 @@ declare -A secret_files=(
 declare -A secret_templates=(
 )
 
+# The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.
+declare -A data_mounts=(
+  [db:/data]='data - -'
+  [relay:/spool]='spool local /srv/spool'
+)
+
+# The data that a `previous` block leaves behind.
+left_locations=(
+)
+
 launch_main "$@"

@@ -40,4 +40,16 @@ declare -A secret_files=(
 declare -A secret_templates=(
 )
 
+# The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.
+declare -A data_mounts=(
+)
+
+# The data that a `previous` block leaves behind.
+left_locations=(
+)
+
+# The addresses of the agents, if an app must not run twice.
+declare -A agent_addresses=(
+)
+
 launch_main "$@"

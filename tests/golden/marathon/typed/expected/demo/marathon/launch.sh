@@ -38,4 +38,21 @@ declare -A secret_files=(
 declare -A secret_templates=(
 )
 
+# The mounts with data, by APP:PATH: volume, `local` if the data is on one host, source.
+declare -A data_mounts=(
+  [search:/index]='index - -'
+  [search:/uploads]='uploads - rexray/prod-uploads'
+)
+
+# The data that a `previous` block leaves behind.
+left_locations=(
+)
+
+# The addresses of the agents, if an app must not run twice.
+declare -A agent_addresses=(
+  [cow1]=cow1:5051
+  [cow2]=cow2:5051
+  [cow3]=cow3:5051
+)
+
 launch_main "$@"

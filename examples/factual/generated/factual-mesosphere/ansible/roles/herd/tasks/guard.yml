@@ -95,6 +95,12 @@
         Move or restore it with `herdc deploy`. To go on without it, add {{ loss.volume }} to herd_allow_data_change.
       {%   endif %}
       {% endfor %}
+      {% set added = herd_survey.reports | selectattr('kind', '==', 'app') | selectattr('action', 'defined')
+                     | selectattr('action', '==', 'add') | map(attribute='resource') | list %}
+      {% for former in herd_survey.reports if 'needed_volumes' in former and former.resource in added %}
+      {{ former.resource }} would run without the data of {{ former.needed_volumes | join(', ') }}, which is on {{ former.scheduler }}.
+        Add the `previous` block that `herdc plan` prints, or add {{ former.needed_volumes | join(', ') }} to herd_allow_data_change.
+      {% endfor %}
       {{ ' ' }}
 
 - name: Refuse the changes that need the planner
