@@ -880,8 +880,7 @@ connect() {
 handle_connected() {
   engine fetch
   if [[ $mode == launch && -z $exists ]] && declares_data; then
-    : >"$work/orphaned"
-    (each_undeclared add_orphaned_data)
+    (find_orphaned_data)
     engine fetch # the subshell has overwritten its files
   fi
   check_owner
@@ -953,44 +952,62 @@ handle_all_declared() {
 
 # --- Undeclared apps and jobs, and agents ---
 
-# each_undeclared FUNCTION: calls a function with each app and job of this deployment that is no longer declared for
-# the current scheduler. `connect` must have been called.
-each_undeclared() {
+# Writes a row like those of `workloads` to $work/undeclared for each app and job of this cluster that is no longer
+# declared for the current scheduler.
+list_undeclared() {
+  local row
+  engine list >"$work/listed"
+  while IFS= read -r row; do
+    [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
+    echo "${row% *} $scheduler ${row#* }"
+  done <"$work/listed" >"$work/undeclared"
+}
+
+# Writes $work/orphaned, as mounts.sh describes. This changes the current app or job.
+find_orphaned_data() {
   local row
   local -a rows
-  engine list >"$work/listed"
-  mapfile -t rows <"$work/listed"
-
+  list_undeclared
+  mapfile -t rows <"$work/undeclared"
+  : >"$work/orphaned"
   for row in "${rows[@]}"; do
-    [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
-    select_workload "${row% *} $scheduler ${row#* }"
-    [[ $mode != remove ]] || is_among "${removed[@]}" || continue
+    select_workload "$row"
     engine fetch
-    if is_ours; then
-      "$1"
-    fi
+    is_ours || continue
+    add_orphaned_data
   done
 }
 
-# Reports or removes the current app or job, which is no longer declared.
+# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
 handle_undeclared() {
-  local volumes
+  local row volumes
+  local -a rows
+  connect
+  list_undeclared
+  mapfile -t rows <"$work/undeclared"
   : >"$work/changes"
-  set_method remove
-  if engine has_data && ! is_among "${destroyed[@]}"; then
-    mark_has_data
-  fi
-  if [[ $kind == app && -n $json ]]; then
-    volumes=$(list_needed_volumes)
-    set_needed_volumes "$volumes"
-  fi
 
-  announce
-  if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
-    engine remove
-    set_health absent
-  fi
-  report
+  for row in "${rows[@]}"; do
+    select_workload "$row"
+    [[ $mode != remove ]] || is_among "${removed[@]}" || continue
+    engine fetch
+    is_ours || continue
+
+    set_method remove
+    if engine has_data && ! is_among "${destroyed[@]}"; then
+      mark_has_data
+    fi
+    if [[ $kind == app && -n $json ]]; then
+      volumes=$(list_needed_volumes)
+      set_needed_volumes "$volumes"
+    fi
+    announce
+    if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
+      engine remove
+      set_health absent
+    fi
+    report
+  done
 }
 
 # Runs --drain or --undrain. The engine finds the agent by its name or by its address.
@@ -1076,8 +1093,7 @@ run_launcher() {
     [[ ${given[scheduler]:-$one} == "$one" ]] || continue
     set_scheduler "$one"
     if [[ $mode == @(launch|remove) && ${#selected[@]} == 0 ]]; then
-      connect
-      each_undeclared handle_undeclared
+      handle_undeclared
     fi
   done
   if [[ -n $json ]] && is_read_only; then
