@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The steps of every ENGINE/launch.sh. engine.sh lists the functions that an engine supplies.
-import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/options launcher/owners
-import launcher/process launcher/report launcher/state launcher/tables
+import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/mounts
+import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 connected=''               # the scheduler that requests go to
 declare -gA is_declared=() # by SCHEDULER/NAME
@@ -33,6 +33,10 @@ connect() {
 # Runs the command on the current app or job, and reports it. `connect` must have been called.
 handle_connected() {
   engine fetch
+  if [[ $mode == launch && -z $exists ]] && declares_data; then
+    (find_orphaned_data)
+    engine fetch # the subshell has overwritten its files
+  fi
   check_owner
   if [[ -n $error ]]; then
     announce
@@ -82,8 +86,12 @@ handle_declared() {
 handle_all_declared() {
   local row
   for row in "${workloads[@]}"; do
-    select_workload "$row"
+    set_current "$row"
     is_declared["$scheduler/$name"]=yes
+  done
+
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
     if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
       handle_declared "$row"
     fi
@@ -98,18 +106,43 @@ handle_all_declared() {
 
 # --- Undeclared apps and jobs, and agents ---
 
-# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
-handle_undeclared() {
+# Writes a row like those of `workloads` to $work/undeclared for each app and job of this cluster that is no longer
+# declared for the current scheduler.
+list_undeclared() {
+  local row
+  engine list >"$work/listed"
+  while IFS= read -r row; do
+    [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
+    echo "${row% *} $scheduler ${row#* }"
+  done <"$work/listed" >"$work/undeclared"
+}
+
+# Writes $work/orphaned, as mounts.sh describes. This changes the current app or job.
+find_orphaned_data() {
   local row
   local -a rows
+  list_undeclared
+  mapfile -t rows <"$work/undeclared"
+  : >"$work/orphaned"
+  for row in "${rows[@]}"; do
+    select_workload "$row"
+    engine fetch
+    is_ours || continue
+    add_orphaned_data
+  done
+}
+
+# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
+handle_undeclared() {
+  local row volumes
+  local -a rows
   connect
-  engine list >"$work/listed"
-  mapfile -t rows <"$work/listed"
+  list_undeclared
+  mapfile -t rows <"$work/undeclared"
   : >"$work/changes"
 
   for row in "${rows[@]}"; do
-    [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared["$scheduler/${row% *}"]-} ]] || continue
-    select_workload "${row% *} $scheduler ${row#* }"
+    select_workload "$row"
     [[ $mode != remove ]] || is_among "${removed[@]}" || continue
     engine fetch
     is_ours || continue
@@ -117,6 +150,10 @@ handle_undeclared() {
     set_method remove
     if engine has_data && ! is_among "${destroyed[@]}"; then
       mark_has_data
+    fi
+    if [[ $kind == app && -n $json ]]; then
+      volumes=$(list_needed_volumes)
+      set_needed_volumes "$volumes"
     fi
     announce
     if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
