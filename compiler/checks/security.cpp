@@ -120,8 +120,10 @@ class SecretSearch {
     const auto mark = sink_.mark();
     for (const auto& field : declaration_.fields) {
       const auto name = schema::info(field.field).name;
-      // Each of the `settings` is also in `env`.
-      if (!field.is_default && name != "settings") search(AnyView(field.value), {.field = name});
+      // Each entry of these two is also in `env`.
+      if (!field.is_default && name != "settings" && name != "secret_env") {
+        search(AnyView(field.value), {.field = name});
+      }
     }
     model::attach_owner(declaration_, mark, sink_);
   }

@@ -6,6 +6,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/own_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
@@ -116,28 +117,39 @@ class RouteSearch {
     return std::nullopt;
   }
 
-  /// Does the same for each `HOST:PORT` in `text`.
+  /// Does the same for each `HOST:PORT` in `text`. HOST may be any of the cluster's own DNS names.
   std::optional<OpenServer> behind_addresses(ProxyView proxy, const HostNames& names,
                                              const std::string& text) {
-    for (const auto& endpoint : find_endpoints(text)) {
-      for (const auto workload : all<Workload>(model_)) {
-        for (const auto& [name, port] : workload.ports()) {
-          if (!may_listen_at(proxy, workload, port, endpoint)) continue;
-          if (auto found = behind_port(names, *workload, port)) return found;
-        }
-      }
-      for (const auto pool : all<model::SlavesView>(model_)) {
-        for (const auto host : model_.hosts_of(model_.id_of(*pool))) {
-          if (!names_host(proxy, endpoint, host)) continue;
-          const auto port = topology::agent_port(model_, *pool, host);
-          if (port && port->number == endpoint.port) return {{pool->path, pool->span}};
-        }
+    const auto lowercase = to_lower(text);
+    for (auto endpoint : find_endpoints(lowercase)) {
+      if (endpoint.host.ends_with('.')) endpoint.host.remove_suffix(1);
+      if (auto found = behind_endpoint(proxy, names, endpoint)) return found;
+      for (const auto& address : topology::addresses_of_name(model_, std::string(endpoint.host))) {
+        if (auto found = behind_endpoint(proxy, names, {endpoint.text, address, endpoint.port})) return found;
       }
     }
     return std::nullopt;
   }
 
  private:
+  std::optional<OpenServer> behind_endpoint(ProxyView proxy, const HostNames& names,
+                                            const Endpoint& endpoint) {
+    for (const auto workload : all<Workload>(model_)) {
+      for (const auto& [name, port] : workload.ports()) {
+        if (!may_listen_at(proxy, workload, port, endpoint)) continue;
+        if (auto found = behind_port(names, *workload, port)) return found;
+      }
+    }
+    for (const auto pool : all<model::SlavesView>(model_)) {
+      for (const auto host : model_.hosts_of(model_.id_of(*pool))) {
+        if (!names_host(proxy, endpoint, host)) continue;
+        const auto port = topology::agent_port(model_, *pool, host);
+        if (port && port->number == endpoint.port) return {{pool->path, pool->span}};
+      }
+    }
+    return std::nullopt;
+  }
+
   /// Returns the proxy that `owner` is or runs, or an absent view.
   ProxyView proxy_of(const Declaration& owner) const {
     const auto runs = model_.runners.find(model_.id_of(owner));

@@ -117,14 +117,15 @@ void validate_check(model::CheckView check, DiagnosticSink& sink) {
 
 void validate_image(ImageView image, DiagnosticSink& sink) {
   namespace field = schema::field::image;
-  constexpr schema::FieldId need_dockerfile[] = {field::context, field::target, field::build_args};
+  constexpr schema::FieldId need_dockerfile[] = {field::context, field::target, field::build_args,
+                                                 field::build_secrets};
   constexpr schema::FieldId allowed_with_dockerfile[] = {
       field::dockerfile,        field::name,         field::base,       field::reads,
       field::external_init_env, field::keeps,        field::ensemble,   field::replication,
       field::context,           field::target,       field::build_args, field::platform,
       field::hermetic,          field::settings_env, field::init_env,   field::unauthenticated,
       field::safeguards,        field::database,     field::checks,     field::aliases,
-      field::volatile_files};
+      field::volatile_files,    field::build_secrets};
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);
@@ -520,6 +521,22 @@ void validate_logins(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+void validate_build_secrets(const Model& model, ImageView image, DiagnosticSink& sink) {
+  static const Regex plain_id("[A-Za-z0-9_.-]+");  // it becomes a field of the builder's `--secret` option
+  for (const auto& [id, reference] : image.build_secrets()) {
+    if (!plain_id.matches(id)) {
+      sink.report(catalog::out_of_range, reference.key_span(), "build_secrets",
+                  "a map whose keys consist of letters, digits, `_`, `.` and `-`", fmt::format("\"{}\"", id));
+    }
+    if (const auto secret = model::as<model::SecretView>(model, reference);
+        secret.file() || secret.marathon()) {
+      sink.report(catalog::out_of_range, reference.span(), id, "a secret without `file` or `marathon`",
+                  fmt::format("`{}`", secret->path))
+          .with_hint("herdc reads a build secret on the machine on which it runs; use another source");
+    }
+  }
+}
+
 /// The standard library's images are declared once for all clusters, with the tag of the first one.
 void validate_debian_tag(const Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
@@ -561,6 +578,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
       invalid.push_back(model.id_of(*image));
     } else {
       validate_one(image, validate_image);
+      validate_build_secrets(model, image, sink);
     }
   }
   for (const auto service : all<ServiceView>(model)) validate_one(service, validate_service);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/formats/dockerfile/stages.h"
@@ -64,6 +65,41 @@ void check_hermetic(model::ImageView image, const dockerfile::File& file, FileId
   }
 }
 
+std::vector<BuildSecret> build_secrets(const model::Model& model, model::ImageView image) {
+  std::vector<BuildSecret> secrets;
+  for (const auto& [id, secret] : image.build_secrets()) {
+    secrets.push_back({id, model[*secret].name, secret.span()});
+  }
+  return secrets;
+}
+
+/// Compares `build_secrets` with the mounts in the stages that the target needs.
+void check_secret_mounts(model::ImageView image, const dockerfile::Build& build, FileId source,
+                         DiagnosticSink& sink) {
+  std::set<std::string> mounted;
+  for (const auto& stage : build.stages) {
+    if (!stage.is_used) continue;
+    for (const auto& step : stage.steps) {
+      for (const auto& mount : step.secrets) {
+        if (mount.id.find("${") != std::string::npos) return;  // only the builder knows the base's variables
+        mounted.insert(mount.id);
+        if (!mount.is_required || image.build_secrets()[mount.id]) continue;
+        sink.report(catalog::undeclared_build_secret, span_in(source, mount.flag), mount.id, image->name)
+            .with_note(image->span, "the image is declared here")
+            .with_hint(
+                fmt::format("declare a `secret`, and add `build_secrets {{ \"{}\" = SECRET }}` to the image",
+                            printable(mount.id)));
+      }
+    }
+  }
+  for (const auto& [id, secret] : image.build_secrets()) {
+    if (mounted.contains(id)) continue;
+    sink.report(catalog::unused_build_secret, secret.key_span(), image->name, id)
+        .with_hint(fmt::format(
+            "add `--mount=type=secret,id={}` to the RUN that needs it, or remove this entry", id));
+  }
+}
+
 }  // namespace
 
 void add_build_inputs(const model::Model& model, model::DeclId id, Context& context, DiagnosticSink& sink) {
@@ -71,6 +107,7 @@ void add_build_inputs(const model::Model& model, model::DeclId id, Context& cont
   const auto mark = sink.mark();
   context.options = model::build_options(image, context.architectures.front());
   context.flags = build_flags(model, image, sink);
+  context.secrets = build_secrets(model, image);
   if (const auto source = model.source_contexts.find(id); source != model.source_contexts.end()) {
     context.source = source->second.get();
   }
@@ -81,6 +118,7 @@ void add_build_inputs(const model::Model& model, model::DeclId id, Context& cont
     const auto build = dockerfile::resolve_stages(file, context.options);
     if (!build.target && image.target()) report_unknown_target(image, build, sink);
     context.features = dockerfile::required_features(file);
+    check_secret_mounts(image, build, input.source, sink);
     if (image.hermetic().is_true()) check_hermetic(image, file, input.source, sink);
     if (context.source != nullptr) check_source_context(image, *context.source, build, sink);
   }

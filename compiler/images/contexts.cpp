@@ -182,6 +182,7 @@ class ContextBuilder {
       return declared != nullptr ? *declared : pin_reference(model_, reference.text, span, sink);
     };
     DockerfileContext surroundings{image.span, {}, context.options, resolve};
+    for (const auto& secret : context.secrets) surroundings.secrets.insert(secret.id);
     if (context.source != nullptr) {
       for (const auto& entry : context.source->entries) {
         if (entry.kind != FileKind::directory) surroundings.context[entry.path] = entry.root_evidence;

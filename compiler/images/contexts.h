@@ -35,6 +35,13 @@ struct BuildFlag {
   Span span;
 };
 
+/// An entry of `build_secrets`.
+struct BuildSecret {
+  std::string id;    ///< As in `RUN --mount=type=secret,id=ID`.
+  std::string name;  ///< The name of the secret.
+  Span span;
+};
+
 /// The build inputs of one image.
 struct Context {
   /// Relative to images/NAME/. The Dockerfile comes first, and is the only file if there is a `source`.
@@ -44,6 +51,7 @@ struct Context {
   dockerfile::BuildOptions options;
   std::vector<BuildFlag> flags;               ///< `options` and `hermetic` as arguments of the builder.
   std::vector<dockerfile::Feature> features;  ///< The Dockerfile features that old builders lack.
+  std::vector<BuildSecret> secrets;           ///< `digest` covers neither their names nor their values.
   std::string digest;     ///< The SHA-256 of `flags` and `files`. It does not cover `source`.
   std::string reference;  ///< "REGISTRY/NAME:TAG", where TAG is the first 32 digits of `digest`.
   std::vector<std::string> architectures;      ///< Those that it is built for. Schedulers pull the first.

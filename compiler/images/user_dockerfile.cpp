@@ -52,6 +52,7 @@ class DockerfileRewriter {
       lowercase_name(stage);
       for (const auto& step : stage.steps) {
         for (const auto& heredoc : step.instruction->heredocs) close_gap(heredoc);
+        for (const auto& mount : step.secrets) require_secret(mount);
       }
     }
     return generated_copy();
@@ -157,6 +158,13 @@ class DockerfileRewriter {
     } else if (heredoc.gap.end > heredoc.gap.begin) {
       replacements_[heredoc.gap.begin] = {"", heredoc.gap};
     }
+  }
+
+  // BuildKit's cache ignores whether a step has received its secret, so it would reuse a result from before
+  // the declaration. The option changes the step's cache key, and the image's tag.
+  void require_secret(const dockerfile::SecretMount& mount) {
+    if (mount.is_required || !surroundings_.secrets.contains(mount.id)) return;
+    replacements_[mount.flag.end] = {",required=true", {mount.flag.end, mount.flag.end}};
   }
 
   /// Returns one line of the file with the replacements applied.

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -30,12 +31,13 @@ struct DockerfileContext {
   ContextFiles context;
   dockerfile::BuildOptions options;
   Resolve resolve;
+  std::set<std::string> secrets = {};  ///< The IDs in `build_secrets`.
 };
 
 /// Checks a user-written Dockerfile, and returns the generated copy.
 ///
-/// In the copy, each image reference is replaced by the result of `resolve`, and the banner follows the
-/// parser directives. Each line is attributed to its line in `file`.
+/// In the copy, each image reference is replaced by the result of `resolve`, each mount of a declared secret
+/// is required, and the banner follows the parser directives. Each line is attributed to its line in `file`.
 artifact::Lines rewrite_user_dockerfile(const SourceMap& sources, FileId file,
                                         const DockerfileContext& surroundings, DiagnosticSink& sink);
 

@@ -4,6 +4,7 @@
 
 #include "compiler/model/secrets_file.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
 
 /// The secrets whose values are in the secrets file.
 namespace herdc::model {
@@ -17,6 +18,11 @@ inline bool is_stored(SecretView secret) {
 /// Returns whether any random value will do for `secret`.
 inline bool is_generated(SecretView secret) {
   return secret.generate().as<bool>().is_true() || secret.generate().as_string().exists();
+}
+
+/// Returns the name of the secret for an entry of `secret_env`: "api-token" for "API_TOKEN".
+inline std::string secret_of_variable(const std::string& variable) {
+  return to_lower(replace_all(replace_all(variable, "_", "-"), ".", "-"));
 }
 
 /// Returns the `herdc secret` command with `arguments` for an environment, which may be "".

@@ -136,6 +136,37 @@ class Dockerfiles(Case):
         self.assertEqual(lines[1:], [f"FROM {DEBIAN} AS node", "FROM node AS web", "COPY --from=node /a /b"])
         self.assertIn("--target=web", (self.directory / "generated/demo/images/build.d/app.conf").read_text())
 
+    def test_build_secrets_match_the_mounts(self):
+        declared = 'secret token { from_env = "TOKEN" }\nbuild_secrets { npm = token }'
+        for expected, mount, fields in [
+            ("", "id=npm", ""),
+            ("", "id=npm,required=false", ""),
+            ("error 4230", "id=npm,required", ""),
+            ("error 4230", "target=/a/npm,required=True", ""),
+            ("", "id=npm,required=true", declared),
+            ("", "dst=/a/npm,required", declared),
+            ("", "id=$NAME,required", declared),
+            ("", "id=$OF_THE_BASE,required", declared),
+            ("warning 4231", "id=nmp", declared),
+            ("error 3028", "id=npm", declared.replace('from_env = "TOKEN"', 'file = "/etc/token"')),
+            ("error 3028, warning 4231", "id=npm", declared.replace("npm", '"a,src=b"')),
+        ]:
+            self.assert_reports(expected, f"FROM debian\nARG NAME=npm\nRUN --mount=type=secret,{mount} make\n",
+                                fields=fields)
+        self.assert_reports("", "FROM debian AS test\nRUN --mount=type=secret,id=a,required make\nFROM debian\n")
+
+    def test_a_declared_build_secret_is_required_and_not_in_the_tag(self):
+        def entry(name):
+            lines = self.generated('FROM debian\nRUN --mount="type=secret,id=npm" --mount=type=secret,id=other make\n',
+                                   f'secret {name} {{ from_env = "T" }}\nbuild_secrets {{ npm = {name} }}')
+            self.assertEqual(lines[-1],
+                             'RUN --mount="type=secret,id=npm,required=true" --mount=type=secret,id=other make')
+            return (self.directory / "generated/demo/images/build.d/app.conf").read_text()
+
+        first = entry("first")
+        self.assertIn("build_secrets=(npm app-first)", first)
+        self.assertEqual(entry("second"), first.replace("app-first", "app-second"))
+
     def test_directives_stay_at_the_top(self):
         digest = "sha256:" + "1" * 64
         self.write("herd.lock", json.dumps({"bases": BASES | {"docker.io/docker/dockerfile:1": digest}, "version": 1}))

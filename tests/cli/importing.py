@@ -79,6 +79,29 @@ class Compose(Import):
                      *self.directory.glob("generated/**/*.*")]:
             self.assertNotRegex(file.read_text() if file.is_file() else "", "Ohs8eiT|iePh4aen|uu9Aeth|Eiw3ohxa")
 
+    def test_several_secret_variables_become_a_list(self):
+        values = {"API_TOKEN": "iePh4aen", "SMTP_PASSWORD": "uu9Aethx", "SECRET_KEY": "Eiw3ohxa"}
+        self.assert_code(self.compose({"web": {"image": "debian:13", "environment": {
+            **values, "DB_PASSWORD": "Ohs8eiTa", "URL": "postgres://shop:Ohs8eiTa@db.example.com/shop"}}}), 0)
+        self.assertIn('secret_env = ["API_TOKEN", "SMTP_PASSWORD", "SECRET_KEY"]', self.source())
+        self.assertEqual(self.source().count("secret "), 1)  # the one in the URL
+        self.assertEqual(self.herdc("secret", "get", "smtp-password").out, "uu9Aethx")
+        self.assertNotIn("HERD4216", self.herdc("check").err)
+
+    def test_build_secrets(self):
+        self.write("app/Dockerfile", "FROM debian:13\nRUN " + "".join(
+            f"--mount=type=secret,id={name},required " for name in ("npm", "license", "home")) + "make\n")
+        self.write("license.txt", "Quai9ieh")
+        result = self.compose(
+            {"web": {"build": {"context": f"{self.directory}/app", "secrets": [
+                {"source": "token", "target": "npm"}, {"source": "license"}, {"source": "home"}]}}},
+            secrets={"token": {"environment": "NPM_TOKEN"}, "license": {"file": f"{self.directory}/license.txt"},
+                     "home": {"file": "/etc/hostname"}})
+        self.assertIn("build_secrets { npm = token, license = license, home = home }", self.source())
+        self.assertIn('secret token { from_env = "NPM_TOKEN" }', self.source())
+        self.assertEqual(self.herdc("secret", "get", "license").out, "Quai9ieh")
+        self.assertIn("`herdc secret set home`", " ".join(result.out.split()))
+
     def test_a_secret_is_not_copied_by_another_route(self):
         self.write("app/Dockerfile", "FROM debian:13\nARG DB\n")
         mount = {"type": "bind", "source": str(self.write("pw", "Ohs8eiTa")), "target": "/pw", "read_only": True}

@@ -47,6 +47,19 @@ class Isolation(Case):
         start = source.index("{", source.index("\ncluster ")) + 1
         self.write("cluster.herd", source[:start] + '\n  isolation = "enforce"\n' + source[start:])
 
+    def test_a_route_to_a_name_of_the_cluster(self):
+        for server, expected in {
+            "ops1.example.com:81": "beside:81",
+            "beside.example.com:81": "beside:81",
+            "www.example.org:80": "edge:80",
+            "beside.example.org:81": "",
+        }.items():
+            with self.subTest(server):
+                head = HEAD.replace("proxy edge {", 'proxy edge { route "www.example.org" { redirect = "/a" },')
+                outer = f'proxy outer {{ on = ops, port = 88, route "*" {{ servers = ["{server}"] }} }}'
+                self.project(head=head, more=outer)
+                self.assertEqual(self.ports("outer"), expected)
+
     def test_references(self):
         for fields, expected in {
             "": "",

@@ -1,10 +1,10 @@
-"""Tests which changes of service names and ports replace a container, and ports of three Docker Compose stacks."""
+"""Tests DNS names in routes, the changes of names and ports that replace a container, and three Compose stacks."""
 import json
 import re
 import shutil
 from pathlib import Path
 
-from herdc import Case, main
+from herdc import BASES, Case, main
 from plan import Plan
 
 CLUSTER = """\
@@ -16,6 +16,67 @@ service db from small { ports { sql = 5432 } }
 service shop from small { env { A = 1 } }
 service mixed from small { on = ["ops1", "web1"], env { B = 1 } }
 """
+
+
+class ServerNames(Case):
+    SOURCE = """
+        cluster demo { domain = "example.com" }
+        network lan { subnet = "10.0.0.0/24", upstream_dns = ["9.9.9.9"] }
+        machines ops { hosts = "ops1", address = "10.0.0.1", public_address = "door.example.net" }
+        machines rest { hosts = "rest2", address = "10.0.0.2" }
+        service master {
+          image = std.debian.image, on = ops, memory = 64MiB, cpus = 1, provides = "marathon", ports { http = 8080 }
+        }
+        dns names {
+          on = rest
+          record "fixed" { a = ["10.0.0.1"] }
+          record "alias" { cname = "master" }
+          record "*.any" { cname = "alias" }
+          record "away" { a = ["10.0.0.9"] }
+          record "one" { cname = "two" }
+          record "two" { cname = "one" }
+        }
+        proxy inner { on = ops, route "admin.example.org" { to = master.ports.http, allow_from = ["10.0.0.0/24"] } }
+        proxy edge { on = rest, route "*" { ROUTE } }
+    """
+
+    def build(self, route):
+        self.write("cluster.herd", self.SOURCE.replace("ROUTE", route))
+        lock = {"addresses": {"door.example.net": "203.0.113.1"}, "bases": BASES, "version": 1}
+        self.write("herd.lock", json.dumps(lock))
+        return self.herdc("build")
+
+    def servers(self, route):
+        self.assert_code(self.build(route), 0)
+        return re.findall(r"^  server (.*)", (self.directory / "generated/demo/haproxy/edge.cfg").read_text(), re.M)
+
+    def test_the_own_names_of_a_server_without_authentication(self):
+        for server in ["ops1:8080", "ops1.example.com:8080", "door.example.net:8080", "master.example.com:8080",
+                       "fixed.example.com:8080", "alias.example.com:8080", "a.b.any.example.com:8080",
+                       "marathon.mesos:8080", "inner.example.com:80", "admin.example.org:80"]:
+            with self.subTest(server):
+                self.assertIn("error[HERD4115]", self.build(f'servers = ["{server}"]').err)
+                self.assert_code(self.build(f'servers = ["{server}"], allow_from = ["10.0.0.0/24"]'), 0)
+        raw = 'servers = ["10.0.0.9:80"], haproxy = ["server raw Master.Example.com.:8080"]'
+        self.assertIn("error[HERD4115]", self.build(raw).err)
+
+    def test_other_names_are_open(self):
+        for server in ["master.example.net:8080", "away.example.com:8080", "rest2:8080", "one.example.com:8080"]:
+            with self.subTest(server):
+                self.assert_code(self.build(f'servers = ["{server}"]'), 0)
+
+    def test_each_name_is_verified_and_only_a_host_is_not_resolved(self):
+        outside, host = self.servers('servers = ["api.example.net:443", "rest2.example.com:443"], backend_tls {}')
+        self.assertRegex(outside, r"required verifyhost api.example.net .* sni str\(api.example.net\) .* resolvers")
+        self.assertRegex(host, "^rest2.example.com:443 10.0.0.2:443 .* verifyhost rest2.example.com ")
+        self.assertNotIn("resolvers", host)
+        [named] = self.servers('servers = ["api.example.net:443"], backend_tls { server_name = "cdn.example.net" }')
+        self.assertIn("verifyhost cdn.example.net ", named)
+        self.assertIn("HERD6445", self.build('servers = ["api.example.net:443", "10.0.0.9:443"], backend_tls {}').err)
+
+    def test_a_name_needs_a_domain(self):
+        self.assertIn("error[HERD4233]", self.build('servers = ["wiki:80"]').err)
+        self.assertIn("`to = inner.ports.NAME`", self.build('servers = ["inner:81"]').err)
 
 
 class Changes(Plan):

@@ -56,6 +56,51 @@ class Project(deploy.Remote):
         return {bytes.fromhex(call["secrets"][name]) for call in self.calls() if name in call["secrets"]}
 
 
+class VariableList(Project):
+    WORKLOADS = """
+        service nomad { image = debian, on = ops, memory = 64MiB, cpus = 1, provides = "nomad", ports { http = 4646 } }
+        kubernetes k8s { context = "prod", namespace = "shop" }
+        service api { image = debian, on = ops, memory = 64MiB, cpus = 0.1, args = ["api"], VARIABLES }
+        job migrate { image = debian, on = ops.hosts[0], args = ["migrate"], VARIABLES }
+        job report { image = debian, on = nomad, args = ["report"], schedule = "0 3 * * *", VARIABLES }
+        app shop { image = debian, on = [nomad, k8s], memory = 64MiB, cpus = 0.1, args = ["shop"], VARIABLES }
+    """
+
+    def generated(self, variables, blocks=""):
+        self.source(more=self.WORKLOADS.replace("VARIABLES", variables) + blocks)
+        self.run_command("build")
+        return {path: path.read_bytes() for path in self.directory.glob("generated/*/**/*") if path.is_file()}
+
+    def test_it_generates_the_same_files_as_the_blocks(self):
+        short = self.generated('env { LEVEL = "info" }, secret_env = ["API_TOKEN", "smtp.password"]')
+        long = self.generated('env { LEVEL = "info", API_TOKEN = api-token, "smtp.password" = smtp-password }',
+                              "secret api-token {}\nsecret smtp-password {}\n")
+        self.assertIn(b"smtp-password", b"".join(short.values()))
+        self.assertEqual(short, long)
+
+    def test_its_values_are_set_and_delivered(self):
+        without_block = SOURCE.replace("secret token {}", "")
+        self.source(more=without_block.replace("env { TOKEN = token }", 'secret_env = ["TOKEN"]'))
+        self.assertRegex(self.run_command("check").err, "has no value for `password` and `token`")
+        self.fill()
+        self.run_command("deploy", "--yes")
+        self.assertEqual(self.delivered("token"), {b"Quai9ieh"})
+
+    def test_conflicts(self):
+        for entries, reason in {
+            '"A_B", "A_B"': "the variable is already set",
+            '"TOKEN"': "the variable is already set",
+            '"_X"': "`-x` is not a valid name",
+            '"PASSWORD"': "write `env { PASSWORD = password }`",
+            '"DB"': "`db`, is already declared",
+        }.items():
+            with self.subTest(entries):
+                self.source(more=SOURCE.replace("env {", f"secret_env = [{entries}], env {{"))
+                result = self.herdc("check")
+                self.assert_one(result, "HERD4232")
+                self.assertIn(reason, result.err)
+
+
 class Values(Project):
     def test_a_change_touches_only_its_lines(self):
         self.fill()

@@ -189,6 +189,30 @@ ports { redis = { listen = 6379, service = 10001 } } }
         self.assert_code(self.without_docker("down"), 0)
         self.assertFalse(copy.exists())
 
+    def test_the_builder_receives_a_build_secret(self):
+        self.write("app/Dockerfile", "FROM debian\nRUN --mount=type=secret,id=npm make\n")
+        self.cluster(more='secret token { from_env = "TOKEN" }\n'
+                     'image own { dockerfile = "app/Dockerfile", build_secrets { npm = token } }\n'
+                     'service api { image = own, on = ops.hosts[0], memory = 64MiB, cpus = 1 }')
+        self.assertIn("TOKEN is not set", self.without_docker("up").err)
+        self.write("bin/docker", """#!/bin/bash
+            [[ $1 != image ]] || exit 1
+            if [[ $* == *Arch* ]]; then echo amd64; elif [[ $* == *Version* ]]; then echo 20.10.0; fi
+            [[ $* =~ --secret=id=npm,src=([^ ]+) ]] && rev "${BASH_REMATCH[1]}" && exit 1
+            exit 0""").chmod(0o755)
+        result = self.herdc("up", PATH=f"{self.directory}/bin:{os.environ['PATH']}", TOKEN="hunter2",
+                            XDG_STATE_HOME=str(self.directory / "state"))
+        self.assertIn("2retnuh", result.out, result)
+
+    def test_a_route_keeps_a_name_outside_the_cluster(self):
+        self.cluster(more=service("api", "ports { http = 8000 }") + """proxy edge {
+              on = ops
+              route "a.example.com" { servers = ["api.example.net:80", "ops1.example.com:8000"] }
+            }""")
+        self.without_docker("up")
+        self.assertRegex(next(self.directory.glob("state/**/edge.cfg")).read_text(),
+                         r" api.example.net:80 check resolvers dns .*\n.* api:8000 check resolvers docker \S+ \S+ init")
+
     def test_the_life_cycle_of_compose(self):
         self.cluster(more="".join([
             'secret key { command = ["printf", "a\\nb\\n"], mount_as = "KEY.pem" }',

@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require haproxy socat jq curl openssl python3 ip setpriv psql
+require haproxy socat jq curl openssl python3 ip setpriv psql named
 isolate "$@"
 
 cp -r "$here/haproxy_routes" "$WORK/project"

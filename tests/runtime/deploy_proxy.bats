@@ -182,6 +182,9 @@ check_reload() { # NEXT_ROUTE ACCEPTS OPTION STATUS [SETTINGS]
     next-port  | no  | --skip-route-check=lb | 0
     next-port  | no  | --skip-gate=lb        | 3
     private    | no  | --wait=1              | 0
+    dns-name   | no  | --wait=1              | 3
+    dns-name   | yes | --wait=1              | 0
+    dns-name   | no  | --wait=1              | 0 | servers=web/api.example.net:80
 END
 }
 

@@ -202,6 +202,29 @@ END
   assert_equal "$output" ''
 }
 
+@test "no build starts unless all build secrets have a file" {
+  declare_image app
+  declare_image private 'build_secrets=(npm token)'
+  write_file "$FAKE/a,b/token" hunter2
+  HERD_SECRETS=$FAKE run_script images/build.sh
+  assert_status 2
+  assert_output 'image private needs the build secret token'
+  HERD_SECRETS=$FAKE/a,b run_script images/build.sh
+  assert_status 2
+  assert_output 'its path contains a comma'
+  refute_called 'docker build *'
+}
+
+@test "a build secret reaches the builder as a file, and is hidden in its output" {
+  declare_image private 'build_secrets=(npm token)'
+  write_file "$FAKE/token" hunter2
+  on_docker 'build *' 'printf "login hunter2 failed"; exit 1'
+  HERD_SECRETS=$FAKE run_script images/build.sh
+  assert_status 1
+  assert_output 'login ******** failed'
+  assert_called "docker build * --secret=id=npm,src=$FAKE/token *"
+}
+
 @test "an image that cannot boot a host is removed" {
   declare_image os is_host_image=yes
   docker fake info ClientVersion 26.1.0

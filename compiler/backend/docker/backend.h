@@ -50,6 +50,7 @@ inline constexpr std::array fields = {
     field::image::context,
     field::image::target,
     field::image::build_args,
+    field::image::build_secrets,
     field::image::platform,
     field::image::hermetic,
     field::image::env,

@@ -50,15 +50,17 @@ void add_source(Assignments& assignments, const model::SourceContext& source, co
 
 Words assignments_of(const ImageBuild& image) {
   const auto& context = *image.context;
-  std::vector<Words> flags, features;
+  std::vector<Words> flags, features, secrets;
   for (const auto& flag : context.flags) flags.push_back({flag.prefix + flag.value});
   for (const auto& feature : context.features) {
     features.push_back({feature.name, std::string(feature.docker.empty() ? "0" : feature.docker),
                         std::string(feature.buildah.empty() ? "none" : feature.buildah)});
   }
+  for (const auto& secret : context.secrets) secrets.push_back({secret.id, secret.name});
   Assignments assignments;
   assignments.add_array("image_flags", flags);
   assignments.add_array("features", features);
+  assignments.add_array("build_secrets", secrets);
   if (image.is_host_image) assignments.add("is_host_image", "yes");
   if (context.source != nullptr) add_source(assignments, *context.source, image.fields.dockerfile()->path);
   if (context.architectures != Words{topology::default_architecture}) {
@@ -95,6 +97,7 @@ artifact::Lines image_entry(const ImageBuild& image) {
   }
   auto origins = image.origins;
   for (const auto& flag : context.flags) origins.push_back(flag.span);
+  for (const auto& secret : context.secrets) origins.push_back(secret.span);
   origins.insert(origins.end(), {image.fields.base().span(), image.fields.dockerfile().span(),
                                  image.fields.context().span()});
   return artifact::Lines(origins.front()).append(lines, origins);

@@ -218,15 +218,16 @@ void add_timing(Lines& lines, const Route& route) {
 }
 
 /// Returns the name that the certificate of a server must have, or the empty string.
-std::string certificate_name(const Route& route) {
+std::string certificate_name(const Route& route, const Server& server) {
+  if (const auto name = route.source.backend_tls().server_name()) return *name;
   const auto* pattern = route.exact_host();
-  return route.source.backend_tls().server_name().value_or(pattern == nullptr ? "" : pattern->host);
+  return !server.dns_name.empty() || pattern == nullptr ? server.dns_name : pattern->host;
 }
 
 /// Returns the options that verify the certificate of a server and select it by name.
-std::string tls_options(const Route& route, const Target& target) {
+std::string tls_options(const Route& route, const Target& target, const Server& server) {
   if (!target.tls) return "";
-  const auto name = certificate_name(route);
+  const auto name = certificate_name(route, server);
   const auto authorities =
       route.ca ? word("/run/secrets/" + route.ca->text) : "/etc/ssl/certs/ca-certificates.crt";
   const auto verification = route.source.backend_tls().verify().value_or(true)
@@ -235,9 +236,9 @@ std::string tls_options(const Route& route, const Target& target) {
   return " ssl" + verification + (name.empty() ? "" : fmt::format(" sni str({})", name));
 }
 
-std::string check_tls_options(const Route& route, const Target& target) {
+std::string check_tls_options(const Route& route, const Target& target, const Server& server) {
   if (!target.check_tls) return target.tls ? " no-check-ssl" : "";
-  const auto name = certificate_name(route);
+  const auto name = certificate_name(route, server);
   // If only the check uses TLS, no client data depends on the certificate.
   const std::string verification = target.tls ? "" : " verify none";
   return verification + " check-ssl" + (name.empty() ? "" : " check-sni " + name);
@@ -259,18 +260,27 @@ std::string weight_option(const Target& target) {
   return target.weight ? fmt::format(" weight {}", *target.weight) : "";
 }
 
-void add_servers(Lines& all, const Route& route, const Target& target) {
+std::string server_options(const Route& route, const Target& target, const Server& server) {
   std::string options;
   if (const auto port = check_port_option(target)) options += fmt::format(" port {}", *port);
   options += weight_option(target);
-  options += tls_options(route, target) + check_tls_options(route, target);
+  options += tls_options(route, target, server) + check_tls_options(route, target, server);
   options += http2_options(target) + check_http2_options(route, target);
+  if (server.is_container) options += " resolvers docker resolve-prefer ipv4 init-addr libc,none";
+  // With `libc`, a DNS server that does not answer would delay the start for each name. The container's start
+  // script provides the `last` address instead.
+  if (server.follows_dns) {
+    options += " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr last,none";
+  }
+  return options;
+}
+
+void add_servers(Lines& all, const Route& route, const Target& target) {
   Lines lines(route.span);
   for (const auto& server : target.servers) {
-    lines.add(
-        fmt::format("  server {} {} check{}{}", word(server.name), server.address, options,
-                    server.is_container ? " resolvers docker resolve-prefer ipv4 init-addr libc,none" : ""),
-        server.spans);
+    lines.add(fmt::format("  server {} {} check{}", word(server.name), server.address,
+                          server_options(route, target, server)),
+              server.spans);
   }
   if (const auto& slots = target.slots) {
     // The placeholder name is never resolved. HAProxy restores the last address from the state file only for
@@ -279,10 +289,26 @@ void add_servers(Lines& all, const Route& route, const Target& target) {
               slots->spans);
     lines.add(
         fmt::format("  server-template {} 1-{} task.invalid:9 check{} disabled init-addr last,127.0.0.1",
-                    word(slots->prefix), slots->count, options),
+                    word(slots->prefix), slots->count, server_options(route, target, {})),
         slots->spans);
   }
   all.append(lines, target.spans);
+}
+
+/// Adds a `resolvers` section if any server `uses` it.
+void add_resolver(Lines& lines, const Proxy& proxy, bool Server::* uses,
+                  std::initializer_list<const char*> section) {
+  std::vector<Span> origins;
+  for (const auto& route : proxy.routes) {
+    for (const auto& target : route.targets) {
+      for (const auto& server : target.servers) {
+        if (server.*uses) origins.insert(origins.end(), server.spans.begin(), server.spans.end());
+      }
+    }
+  }
+  if (origins.empty()) return;
+  lines.add("", origins);
+  for (const auto* line : section) lines.add(line, origins);
 }
 
 }  // namespace
@@ -306,24 +332,20 @@ std::optional<std::int64_t> check_port_option(const Target& target) {
   return target.check_port;
 }
 
-std::string connection_options(const Route& route, const Target& target) {
-  return weight_option(target) + tls_options(route, target) + http2_options(target);
+std::string connection_options(const Route& route, const Target& target, const Server& server) {
+  return weight_option(target) + tls_options(route, target, server) + http2_options(target);
 }
 
 void add_resolvers(Lines& lines, const Proxy& proxy) {
-  std::vector<Span> origins;
-  for (const auto& route : proxy.routes) {
-    for (const auto& target : route.targets) {
-      for (const auto& server : target.servers) {
-        if (server.is_container) origins.insert(origins.end(), server.spans.begin(), server.spans.end());
-      }
-    }
-  }
-  if (origins.empty()) return;
-  for (const auto* line : {"", "resolvers docker", "  nameserver docker 127.0.0.11:53",
-                           "  timeout resolve 1s", "  timeout retry 1s"}) {
-    lines.add(line, origins);
-  }
+  add_resolver(lines, proxy, &Server::is_container,
+               {"resolvers docker", "  nameserver docker 127.0.0.11:53", "  timeout resolve 1s",
+                "  timeout retry 1s"});
+  add_resolver(
+      lines, proxy, &Server::follows_dns,
+      {"resolvers dns", "  parse-resolv-conf", "  accepted_payload_size 8192", "  timeout resolve 2s",
+       "  timeout retry 1s",
+       "  # While DNS fails, a server keeps its last address. It is down once its name does not exist.",
+       "  hold timeout 7d", "  hold refused 7d", "  hold other 7d", "  hold nx 30s"});
 }
 
 void add_backend(Lines& all, const Proxy& proxy, const Route& route) {

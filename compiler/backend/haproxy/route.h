@@ -37,7 +37,7 @@ struct CheckTiming {
   std::vector<Span> spans;
 };
 
-/// A server with a fixed address.
+/// A server with a fixed address or name.
 struct Server {
   std::string name;
   std::string address;  ///< "ADDRESS:PORT"
@@ -45,6 +45,8 @@ struct Server {
   bool is_container = false;  ///< the address is the name of a container on the same host
   std::string host = {};      ///< the machine that publishes it, if that is one of the cluster
   std::string service = {};   ///< its service, if `name` has to tell it apart from others
+  std::string dns_name = {};  ///< the name in `servers`; empty for an IP address
+  bool follows_dns = false;   ///< the address has that name, which the proxy resolves while it runs
 };
 
 /// Placeholder servers for the tasks of an app. The refresher in the proxy's container fills them at run

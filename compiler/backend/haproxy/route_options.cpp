@@ -151,6 +151,12 @@ void check_expected_status(const RouteBuilder& builder) {
   }
 }
 
+/// Returns whether a target uses TLS with a server that has no DNS name of its own.
+bool needs_server_name(const Target& target) {
+  const auto has_name = [](const Server& server) { return !server.dns_name.empty(); };
+  return target.tls && (target.port || !std::ranges::all_of(target.servers, has_name));
+}
+
 void check_backend_tls(const RouteBuilder& builder) {
   const auto tls = builder.source.backend_tls();
   if (tls.verify() == false) {
@@ -158,7 +164,7 @@ void check_backend_tls(const RouteBuilder& builder) {
       report_inapplicable(builder, tls.ca().span(), "ca", "it has `verify = false`")
           .with_hint("remove one of them");
     }
-  } else if (std::ranges::any_of(builder.route.targets, &Target::tls) && !tls.server_name() &&
+  } else if (std::ranges::any_of(builder.route.targets, needs_server_name) && !tls.server_name() &&
              builder.route.exact_host() == nullptr) {
     report_invalid(builder, tls.span(), "backend_tls", "there is no name to verify the certificate against")
         .with_hint("set `backend_tls { server_name = \"…\" }`");

@@ -21,6 +21,7 @@
 //     address, check_port     ADDRESS:PORT, and the port of the check if that is another one
 //     scheme                  of the check: https or h2c; the default is http
 //     host, private           the machine on which it runs, or `yes` for that of the proxy
+//     follows_dns             ADDRESS is a DNS name, which the proxy resolves while it runs
 //     service                 the name of its service, if the route has several
 //     weight, tls             as in the configuration
 //     options                 the words that another server needs to make the same connections
@@ -158,9 +159,8 @@ void add_check_row(Lines& lines, const Proxy& proxy, const Route& route, const R
   row.add_to(lines);
 }
 
-/// Adds the rows of a target's fixed servers. `options` has the words for their connections.
-void add_server_rows(Lines& lines, const std::string& backend, const Target& target,
-                     std::string_view options) {
+/// Adds the rows of a target's fixed servers. `route` is null if raw lines define them.
+void add_server_rows(Lines& lines, const std::string& backend, const Target& target, const Route* route) {
   const auto* scheme = target.check_tls ? "https" : target.check_http2 ? "h2c" : "";
   for (const auto& server : target.servers) {
     TableRow row("server", backend + "/" + server.name);
@@ -169,10 +169,13 @@ void add_server_rows(Lines& lines, const std::string& backend, const Target& tar
     row.text("scheme", scheme);
     row.text("host", server.host);
     row.flag("private", server.is_container);
+    row.flag("follows_dns", server.follows_dns);
     row.text("service", server.service);
     row.number("weight", target.weight);
     row.flag("tls", target.tls);
-    row.text("options", replace_all(trim(options), " ", ","));
+    if (route != nullptr) {
+      row.text("options", replace_all(trim(connection_options(*route, target, server)), " ", ","));
+    }
     row.origins(server.spans);
     row.origins(target.spans);
     row.add_to(lines);
@@ -199,9 +202,9 @@ void add_route_rows(Lines& all, const Proxy& proxy, const Route& route) {
   add_route_row(lines, proxy, route, raw);
   add_pattern_rows(lines, route);
   add_check_row(lines, proxy, route, raw);
-  for (const auto& target : raw.servers) add_server_rows(lines, route.backend, target, "");
+  for (const auto& target : raw.servers) add_server_rows(lines, route.backend, target, nullptr);
   for (const auto& target : route.targets) {
-    add_server_rows(lines, route.backend, target, connection_options(route, target));
+    add_server_rows(lines, route.backend, target, &route);
     add_slots_row(lines, route, target);
   }
   auto origins = route.mode_spans;
@@ -219,7 +222,7 @@ void add_raw_backend_rows(Lines& all, const Proxy& proxy, const RawBackend& back
   row.number("interval", seconds_rounded_up(std::max(default_check_interval, raw.longest_interval)));
   row.origins(raw.spans);
   row.add_to(lines);
-  for (const auto& target : raw.servers) add_server_rows(lines, backend.name.text, target, "");
+  for (const auto& target : raw.servers) add_server_rows(lines, backend.name.text, target, nullptr);
   all.append(lines, std::array{backend.name.span});
 }
 

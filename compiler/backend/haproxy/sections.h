@@ -23,7 +23,8 @@ void add_frontends(artifact::Lines& lines, const Proxy& proxy);
 /// slash and the matching path. They read the file of `render_route_map` and need `txn.host`.
 void add_route_lookup(artifact::Lines& lines, const Proxy& proxy);
 
-/// Adds Docker's embedded DNS server if a route needs it. A container gets a new address when it is replaced.
+/// Adds the resolvers that the routes need: Docker's for containers, which get a new address when they are
+/// replaced, and those of /etc/resolv.conf for the DNS names in `servers`.
 void add_resolvers(artifact::Lines& lines, const Proxy& proxy);
 
 /// Adds the backend of `route`.
@@ -38,7 +39,7 @@ bool check_logs_in(const Proxy& proxy, const Route& route);
 /// Returns the option `port` of a target's servers, or nothing if checks use the routed port.
 std::optional<std::int64_t> check_port_option(const Target& target);
 
-/// Returns the options of a target's servers that concern requests and not checks, each after a space.
-std::string connection_options(const Route& route, const Target& target);
+/// Returns the options of a server that concern requests and not checks, each after a space.
+std::string connection_options(const Route& route, const Target& target, const Server& server);
 
 }  // namespace herdc::haproxy

@@ -7,7 +7,9 @@
 #include <set>
 
 #include "compiler/backend/haproxy/app_targets.h"
+#include "compiler/model/topology/own_names.h"
 #include "compiler/model/topology/ports.h"
+#include "compiler/model/validation/host_pattern.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -16,12 +18,41 @@ using model::PortView;
 using topology::is_private;
 using topology::RouteTarget;
 
+/// HAProxy's resolver reads neither /etc/hosts nor the search domains.
+void report_short_name(const RouteBuilder& builder, const std::string& name, Span span) {
+  const auto workloads = model::all<model::Workload>(builder.model);
+  const auto own = std::ranges::find_if(workloads, [&](auto workload) { return workload->name == name; });
+  builder.sink.report(catalog::unresolvable_server, span, name, "the name has no domain")
+      .with_hint(own == workloads.end()
+                     ? "write a fully qualified name or an IP address"
+                     : fmt::format("replace `servers` with `to = {}.ports.NAME`", (*own)->path));
+}
+
+/// Converts an entry of `servers`. A host of the cluster gets its address, because DNS may not know it.
+Server literal_server(const RouteBuilder& builder, model::Typed<std::string> written) {
+  Server server{*written, *written, {written.span()}};
+  const auto colon = written->find(':');
+  const auto name = written->substr(0, colon);
+  if (!sema::is_dns_name(name)) return server;
+
+  server.dns_name = name;
+  if (const auto* host = topology::host_named(builder.model, name);
+      host != nullptr && !host->address.empty()) {
+    server.address = host->address + written->substr(colon);
+    server.spans.push_back(host->span);
+    return server;
+  }
+  if (name.find('.') == std::string::npos) report_short_name(builder, name, written.span());
+  server.follows_dns = true;
+  return server;
+}
+
 void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
   if (source.servers.empty()) {
     builder.sink.report(catalog::empty_proxy_list, source.servers.span(), "servers")
         .with_hint("add a server, or remove the route");
   }
-  for (const auto address : source.servers) target.servers.push_back({*address, *address, {address.span()}});
+  for (const auto address : source.servers) target.servers.push_back(literal_server(builder, address));
 }
 
 /// Adds one server for each host of a service, or its container on the proxy's host if the port is private.

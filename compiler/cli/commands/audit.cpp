@@ -19,7 +19,8 @@ constexpr std::size_t images_per_save = 32;
 
 class Audit {
  public:
-  Audit(const Options& options, Environment& environment) : options_(options), environment_(environment) {
+  Audit(const Options& options, Environment& environment, remote::SecretSettings secrets = {})
+      : options_(options), environment_(environment), secrets_(std::move(secrets)) {
     const auto* name = std::ranges::find(tools::level_names, options.audit.require);
     if (name != tools::level_names.end()) {
       required_ = static_cast<tools::Level>(name - tools::level_names.begin());
@@ -160,12 +161,17 @@ class Audit {
     if (environment_.terminal && !options_.quiet) {
       environment_.err << fmt::format("rebuilding {}\n", build.name);
     }
+    auto secrets = secrets_;
+    secrets.environment = build.compiled->model.environment;
     const tools::RebuildSettings settings{
         .project = project_->root + ".",
         .network = options_.remote.build_network,
         // A host must not supply the build that it is compared with.
         .uses_default_engine = options_.audit.docker && !tools::is_engine_local(environment_),
-        .read = read_settings(options_)};
+        .read = read_settings(options_),
+        .read_secrets = [&](const auto& sources) {
+          return remote::resolve_secrets(sources, secrets, environment_);
+        }};
     return rebuilds_.emplace(&build, tools::rebuild_image(build, settings, environment_)).first->second;
   }
 
@@ -243,6 +249,7 @@ class Audit {
   std::deque<tools::Expectations> expectations_;
   const Options& options_;
   Environment& environment_;
+  const remote::SecretSettings secrets_;  ///< for the build secrets of a rebuild
   std::optional<tools::Level> required_;
   std::vector<tools::Assessment> images_;
   std::map<const tools::ExpectedBuild*, Result<oci::Image>> rebuilds_;
@@ -268,7 +275,7 @@ int audit_lock(const Project& project, const Options& options, Environment& envi
   for (const auto& run : check.runs) {
     if (run->sink.has_errors()) return refuse_invalid_project(*run, options, environment);
   }
-  return Audit(options, environment).run_on_lock(project, check);
+  return Audit(options, environment, secret_settings(project, options)).run_on_lock(project, check);
 }
 
 }  // namespace
@@ -293,7 +300,8 @@ int run_audit(const Options& options, Environment& environment) {
   if (const auto added = add_signed_builds(*project, run, options, environment); !added) {
     return report_fatal(added.failure().message, environment);
   }
-  return Audit(options, environment).run(*run, tools::expectations_of(run->compilation));
+  return Audit(options, environment, secret_settings(*project, options))
+      .run(*run, tools::expectations_of(run->compilation));
 }
 
 }  // namespace herdc::cli

@@ -90,9 +90,14 @@ class ImagePublisher {
     deploy::ImageBuild request;
     request.directory = directory_ + "/" + cluster.tree.name;
     request.options = script_options(cluster);
-    request.passwords = read_passwords(logins);
+    auto secrets =
+        remote::resolve_secrets(pin::build_secret_sources(cluster, pin::unrecorded_builds(cluster)),
+                                secret_settings(project_, options_), environment_);
+    if (!secrets) return report_fatal(secrets.failure().message, environment_);
+    request.secrets = std::move(*secrets);
+    request.secrets.merge(read_passwords(logins));
 
-    const platform::InterruptCounter interrupts;  // so that Ctrl-C leaves no copy of the passwords
+    const platform::InterruptCounter interrupts;  // so that Ctrl-C leaves no copy of the secrets
     if (deploy::build_images(cluster, nullptr, request, [this](const auto& event) { show(event); })) {
       return exit_success;
     }

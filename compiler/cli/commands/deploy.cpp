@@ -177,14 +177,18 @@ class DeployCommand {
            check(check_names(model, options_.remote.rebuild, {BlockType::image}, "--rebuild", "image"));
   }
 
-  bool read_secrets(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+  Result<remote::Secrets> resolve(const std::map<std::string, deploy::Deployment::Secret>& sources) {
     const bool has_prompt = std::ranges::count(options_.remote.vault_password_files, "prompt") > 0;
     if (has_prompt) remote_.output.flush();
-    Wait wait(remote_.emit, "", has_prompt ? "" : describe_reading(sources));
-    auto secrets = remote::resolve_secrets(sources, checkout_.settings().secrets, environment_);
+    const Wait wait(remote_.emit, "", has_prompt ? "" : describe_reading(sources));
+    return remote::resolve_secrets(sources, checkout_.settings().secrets, environment_);
+  }
+
+  bool read_secrets(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+    auto secrets = resolve(sources);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
-    wait.set_activity("logging in to the registries");
+    const Wait wait(remote_.emit, "", "logging in to the registries");
     return check(logins_.verify(secrets_));
   }
 
@@ -219,6 +223,18 @@ class DeployCommand {
                             : checkout_.outdated_images().empty() || build_images();
   }
 
+  /// Only an image that is built needs its secrets. They stay out of `secrets_`, which is for the hosts.
+  bool add_build_secrets(remote::Secrets& values) {
+    auto sources = pin::build_secret_sources(checkout_.cluster(), checkout_.outdated_images());
+    for (const auto& [name, value] : secrets_) {
+      if (sources.erase(name) > 0) values[name] = value;
+    }
+    if (sources.empty()) return true;
+    auto others = resolve(sources);
+    if (others) values.merge(*others);
+    return others || fail(others.failure().message);
+  }
+
   bool build_images() {
     deploy::BuildRequest request{.network = options_.remote.build_network,
                                  .signing_key = options_.remote.signing_key,
@@ -229,7 +245,8 @@ class DeployCommand {
       if (!hosts) return fail(hosts.failure().message);
       request.build_hosts = *hosts;
     }
-    for (const auto& [name, source] : logins_.password_sources()) request.passwords[name] = secrets_.at(name);
+    for (const auto& [name, source] : logins_.password_sources()) request.secrets[name] = secrets_.at(name);
+    if (!add_build_secrets(request.secrets)) return false;
     const bool is_built = builds_.build_outdated(request);
     remote_.output.flush();
     return is_built;

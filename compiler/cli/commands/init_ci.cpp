@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <ostream>
 
+#include "compiler/backend/api/build_secrets.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
 #include "compiler/formats/artifact/shell_words.h"
@@ -121,10 +122,22 @@ class CiSetup {
     return has_gitlab_file_ ? "ci/gitlab-ci.yml" : main_file;
   }
 
+  /// Returns the sources of the secrets that CI delivers or builds with.
+  std::map<std::string, deploy::Deployment::Secret> secret_sources() const {
+    auto sources = cluster_.secrets;
+    for (const auto& cluster : compilation_.clusters) {
+      if (cluster.tree.name != cluster_.name) continue;
+      for (const auto& [id, context] : cluster.images.contexts) {
+        sources.merge(backend::build_secret_sources(cluster.model, id));
+      }
+    }
+    return sources;
+  }
+
   /// Returns the names of the variables that the deployment needs from the secret store of the CI system.
   deploy::Names secret_variables() const {
     deploy::Names names = {"HERD_SSH_KEY", remote::key_variable};
-    for (const auto& [name, source] : cluster_.secrets) {
+    for (const auto& [name, source] : secret_sources()) {
       if (!source.variable.empty()) names.insert(source.variable);
       if (!source.vault_file.empty()) names.insert("HERD_VAULT_PASSWORD");
     }
@@ -210,7 +223,7 @@ class CiSetup {
         is_github() ? "secrets" : "protected variables"));
     say(fmt::format("  HERD_SSH_KEY: the contents of {}, which you can then delete", key_file_));
     say(fmt::format("  {}: {}", remote::key_variable, describe_vault_key()));
-    for (const auto& [name, source] : cluster_.secrets) {
+    for (const auto& [name, source] : secret_sources()) {
       if (!source.variable.empty()) {
         say(fmt::format("  {}: the secret {}", source.variable, name));
       } else if (!source.command.empty()) {

@@ -220,7 +220,7 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   emit_(Event::phase(title));
   const ImageBuild build{.directory = checkout_.build_directory(),
                          .options = build_options(checkout_, hosts.scope.cluster, request),
-                         .passwords = request.passwords,
+                         .secrets = request.secrets,
                          .host = *host,
                          .parents = parents_of(builds),
                          .suppliers = suppliers_};

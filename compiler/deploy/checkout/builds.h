@@ -8,10 +8,10 @@
 namespace herdc::deploy {
 
 struct BuildRequest {
-  Names build_hosts = {};          ///< the hosts that are preferred to the local Docker engine
-  std::string network = {};        ///< empty for Docker's default
-  remote::Secrets passwords = {};  ///< of the registries
-  std::string signing_key = {};    ///< this and the next are the arguments of `SignedBuilds::choose_key`
+  Names build_hosts = {};        ///< the hosts that are preferred to the local Docker engine
+  std::string network = {};      ///< empty for Docker's default
+  remote::Secrets secrets = {};  ///< see `ImageBuild`
+  std::string signing_key = {};  ///< this and the next are the arguments of `SignedBuilds::choose_key`
   Words identities = {};
   /// Asks the user whether to build on a host.
   std::function<bool(const std::string& question)> ask = {};

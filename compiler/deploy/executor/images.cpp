@@ -48,11 +48,11 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
   return copy_builds(directory, copy);
 }
 
-/// Writes the passwords to `in_memory` and a program to `copy`, and returns the variables that refer to them.
+/// Writes the secrets to `in_memory` and a program to `copy`, and returns the variables that refer to them.
 Result<Words> write_build_environment(const Hosts* hosts, const ImageBuild& build,
                                       const std::string& in_memory, const std::string& copy) {
   remote::Files files;
-  for (const auto& [name, value] : build.passwords) files[join_path(in_memory, name)] = {value};
+  for (const auto& [name, value] : build.secrets) files[join_path(in_memory, name)] = {value};
   Words variables = {"HERD_CALLER=herdc", "HERD_SECRETS=" + in_memory};
   if (!build.host.empty()) {
     // For such a DOCKER_HOST, the client starts the first `ssh` on its PATH and talks to the engine through

@@ -16,8 +16,8 @@ struct ImageBuild {
   /// runs in a private copy of that, so nothing else in it is executed or enters an image.
   std::string directory;
   Words options;
-  remote::Secrets passwords;  ///< of the registries
-  std::string host;           ///< the host whose engine is used; empty for the local engine
+  remote::Secrets secrets;  ///< the passwords of the registries, and the build secrets
+  std::string host;         ///< the host whose engine is used; empty for the local engine
   /// The recorded images that the new ones are built on. Those that the engine lacks are loaded into it.
   std::vector<Deployment::Image> parents;
   ImageSuppliers suppliers;

@@ -57,22 +57,47 @@ bool is_well_formed(std::string_view text) {
   return !is_separator(previous);
 }
 
+/// Returns the options of a `--mount` flag by their main names. One without a value is "true".
+Variables mount_options_of(std::string_view flag) {
+  static const Variables main_names = {{"src", "source"}, {"dst", "target"}, {"destination", "target"}};
+  Variables options = {{"type", "bind"}};
+  for (const auto& option : split(flag.substr(flag.find('=') + 1), ",")) {
+    const auto equals = option.find('=');
+    const auto name = option.substr(0, equals);
+    options[find_variable(main_names, name).value_or(name)] =
+        equals == std::string::npos ? "true" : option.substr(equals + 1);
+  }
+  options["type"] = to_lower(options["type"]);
+  return options;
+}
+
 /// Returns the paths that the bind mounts of RUN take from the build context.
 std::vector<Word> mounted_paths(const Instruction& run) {
   std::vector<Word> paths;
   for (const auto& flag : run.flags) {
     if (!flag.text.starts_with("--mount=")) continue;
-    Variables options = {{"type", "bind"}, {"source", "."}};
-    for (const auto& option : split(flag.text.substr(8), ",")) {
-      if (const auto equals = option.find('='); equals != std::string::npos) {
-        options[option.starts_with("src=") ? "source" : option.substr(0, equals)] = option.substr(equals + 1);
-      }
-    }
-    if (to_lower(options["type"]) == "bind" && options["from"].empty()) {
-      paths.push_back({options["source"], flag.range});
+    auto options = mount_options_of(flag.text);
+    if (options["type"] == "bind" && options["from"].empty()) {
+      paths.push_back({find_variable(options, "source").value_or("."), flag.range});
     }
   }
   return paths;
+}
+
+/// Source: BuildKit 0.32, `dockerfile2llb/convert_secrets.go`.
+std::vector<SecretMount> secret_mounts(const Instruction& instruction, const Variables& variables) {
+  std::vector<SecretMount> mounts;
+  for (const auto& flag : instruction.flags) {
+    if (instruction.keyword != "RUN" || !flag.text.starts_with("--mount=")) continue;
+    const auto expanded = expand(flag.text, lookup_in(variables), instruction.escape, Unset::kept);
+    auto options = mount_options_of(expanded ? *expanded : flag.text);
+    if (options["type"] != "secret") continue;
+    auto id = options["source"].empty() ? options["id"] : options["source"];
+    if (id.empty()) id = options["target"].substr(options["target"].rfind('/') + 1);
+    const auto required = to_lower(options["required"]);
+    mounts.push_back({id, required == "true" || required == "t" || required == "1", flag.range});
+  }
+  return mounts;
 }
 
 std::vector<Word> written_operands(const Instruction& instruction) {
@@ -150,7 +175,8 @@ class StageResolver {
 
   void add_step(const Instruction& instruction) {
     auto& variables = scopes_.back().variables;
-    StageInstruction step{&instruction, written_operands(instruction), {}};
+    StageInstruction step{
+        &instruction, written_operands(instruction), {}, secret_mounts(instruction, variables)};
     for (auto& operand : step.operands) {
       if (auto text = expand(operand.text, lookup_in(variables), instruction.escape, Unset::kept)) {
         operand.text = std::move(*text);
@@ -248,11 +274,12 @@ class StageResolver {
     std::set<std::size_t> used = {*build_.target};
     auto end = build_.references.size();
     for (auto index = build_.stages.size(); index-- > 0;) {
-      const auto& stage = build_.stages[index];
+      auto& stage = build_.stages[index];
+      stage.is_used = used.contains(index);
       for (; end > scopes_[index].first_reference; --end) {
-        build_.references[end - 1].is_used = used.contains(index);
+        build_.references[end - 1].is_used = stage.is_used;
       }
-      if (!used.contains(index)) continue;
+      if (!stage.is_used) continue;
       if (stage.parent) used.insert(*stage.parent);
       for (const auto& step : stage.steps) used.insert(step.stages.begin(), step.stages.end());
     }

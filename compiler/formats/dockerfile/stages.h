@@ -10,6 +10,13 @@
 /// The stages of a Dockerfile, with variables expanded and references to other stages resolved.
 namespace herdc::dockerfile {
 
+/// A `--mount=type=secret` of RUN.
+struct SecretMount {
+  std::string id;  ///< With variables expanded as in `StageInstruction::operands`.
+  bool is_required = false;
+  Range flag;
+};
+
 struct StageInstruction {
   const Instruction* instruction;  ///< Points into the `File`. For ONBUILD, this is the trigger.
   /// The sources of COPY and ADD other than here-documents, the context paths that RUN mounts, or the
@@ -17,6 +24,7 @@ struct StageInstruction {
   /// `${NAME}`.
   std::vector<Word> operands;
   std::vector<std::size_t> stages;  ///< The stages that the step copies or mounts files from.
+  std::vector<SecretMount> secrets = {};
 };
 
 struct BuildStage {
@@ -25,6 +33,7 @@ struct BuildStage {
   std::optional<std::size_t> parent;  ///< The stage that FROM names, if any.
   bool starts_empty = false;          ///< True if the stage or its first ancestor is `FROM scratch`.
   std::vector<StageInstruction> steps;
+  bool is_used = true;  ///< False if the target does not depend on the stage.
 };
 
 struct Build {

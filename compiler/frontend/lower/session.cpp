@@ -13,6 +13,7 @@
 #include "compiler/frontend/lower/declarations.h"
 #include "compiler/frontend/lower/inline_bases.h"
 #include "compiler/frontend/lower/print_layers.h"
+#include "compiler/frontend/lower/secret_variables.h"
 #include "compiler/frontend/lower/source_contexts.h"
 #include "compiler/frontend/resolve/unused_names.h"
 #include "compiler/model/declared_images.h"
@@ -137,8 +138,13 @@ Lowered Session::lower() {
   result.trees = tree_names(ev_);
   result.dns_names = ev_.features().dns_names;
   split_into_clusters(ev_, std::move(model), result);
-  if (result.combined) declare_inline_bases(*result.combined);
+  if (result.combined) {
+    DiagnosticSink reported_for_each_cluster;
+    declare_secret_variables(*result.combined, reported_for_each_cluster);
+    declare_inline_bases(*result.combined);
+  }
   for (auto& cluster : result.clusters) {
+    declare_secret_variables(cluster.model, sink_);
     declare_inline_bases(cluster.model);
     inherit_builds(cluster, result.trees, result.lock);
     exchange_with_lock(cluster, result.lock);

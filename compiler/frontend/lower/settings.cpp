@@ -66,6 +66,8 @@ model::Map env_with_settings(Evaluator& ev, model::Map env, Entries settings, mo
   return env;
 }
 
+}  // namespace
+
 void set_env(model::Declaration& workload, model::Value env) {
   const auto id = *schema::find_field(workload.kind, "env");
   auto& fields = workload.fields;
@@ -73,8 +75,6 @@ void set_env(model::Declaration& workload, model::Value env) {
   fields.insert(std::ranges::find_if(fields, [&](const auto& entry) { return entry.field > id; }),
                 model::FieldValue{id, std::move(env)});
 }
-
-}  // namespace
 
 void add_settings_to_env(Evaluator& ev, model::Model& model) {
   for (auto& declaration : model.declarations) {

@@ -5,6 +5,9 @@
 
 namespace herdc::sema {
 
+/// Replaces the `env` of a service, a job or an app.
+void set_env(model::Declaration& workload, model::Value env);
+
 /// Adds an environment variable for each entry of a container's `settings`, named as its image's
 /// `settings_env` specifies. Later phases thus apply the rules for `env` to them.
 ///

@@ -10,6 +10,7 @@
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/overlap.h"
+#include "compiler/model/topology/own_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
@@ -258,10 +259,13 @@ class MatrixBuilder {
   void add_route(model::RouteView route) {
     const auto check_number = route.check_port().as<std::int64_t>();
     for (const auto server : servers_of(route)) {
-      grant_endpoints(*server, server.span());
-      if (!check_number) continue;
-      grant_endpoints(fmt::format("{}:{}", server->substr(0, server->rfind(':')), *check_number),
-                      check_number.span());
+      const auto colon = server->rfind(':');
+      auto hosts = addresses_of_name(model_, server->substr(0, colon));
+      hosts.insert(server->substr(0, colon));
+      for (const auto& host : hosts) {
+        grant_endpoints(host + server->substr(colon), server.span());
+        if (check_number) grant_endpoints(fmt::format("{}:{}", host, *check_number), check_number.span());
+      }
     }
     for (const auto port : ports_of(route)) {
       if (const auto service = model::as<ServiceView>(model_[port->owner])) {

@@ -407,7 +407,7 @@ std::string validate_server_address(std::string_view text) {
   if (!is_digits(port) || port == "0" || (port.size() == 5 && port > "65535")) {
     return "the port must be a number from 1 to 65535";
   }
-  return validate_address(text.substr(0, colon));
+  return validate_host_address(text.substr(0, colon));
 }
 
 // The next three values become arguments of ssh, so they must not look like options or contain shell syntax.

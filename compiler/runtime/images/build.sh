@@ -2,7 +2,7 @@
 # images/build.sh, which builds the images of a cluster in dependency order.
 import common/messages common/pins common/project docker/client docker/fetch docker/images
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
-import images/provide images/publish docker/receive
+import images/provide images/publish images/secrets docker/receive
 
 declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
@@ -58,8 +58,9 @@ plan_builds() {
     for needed in "$name" "${selected_parents[@]}"; do
       is_image_needed[$needed]=yes
     done
-    if ! has_current_build && ! choose_builder; then
-      status=$could_not_run
+    if ! has_current_build; then
+      choose_builder || status=$could_not_run
+      require_build_secrets || status=$could_not_run
     fi
   done
   ((status == converged)) || exit "$status"

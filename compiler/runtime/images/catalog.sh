@@ -29,6 +29,7 @@ locked_context=''
 architectures=()     # of the hosts that need it
 image_flags=()       # for the builder; the first one of a hermetic image is --network=none
 features=()          # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
+build_secrets=()     # pairs: the ID in the Dockerfile, the name of the secret
 is_host_image=''     # `yes` if it is the `os` of a group
 context=''           # the build context, relative to the checkout; empty if it is in the generated directory
 source_dockerfile='' # relative to the checkout
@@ -67,7 +68,7 @@ select_image() {
   read -r -a selected_parents <<<"${comes_after[$name]-}"
   IFS=, read -r locked_id locked_digest locked_context <<<"${recorded[$selected_key]-}"
 
-  architectures=(amd64) image_flags=() features=() is_host_image=''
+  architectures=(amd64) image_flags=() features=() build_secrets=() is_host_image=''
   context='' source_dockerfile='' ignore_digest='' ignore_rules=()
   if declare -F "options_of_$name" >/dev/null; then
     "options_of_$name"

@@ -41,8 +41,8 @@ Options:
   --help            Show this help and exit
 
 Environment:
-  HERD_SECRETS      Directory with a file for the password of each \`login\` \
-[default: the credentials of \`docker login\`]
+  HERD_SECRETS      Directory with a file for each secret in the \`build_secrets\` of the images to build, and for the
+                    password of each \`login\`, which defaults to the credentials of \`docker login\`
 
 Exit status: 0 success, 1 failure, 2 could not run.
 END

@@ -3,8 +3,9 @@
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
 # which receives the ID of the image.
-import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
-import images/builders images/cache images/catalog images/checkout images/engine images/options
+import common/capture common/lists common/logins common/messages common/project
+import docker/answers docker/client docker/fetch docker/images
+import images/builders images/cache images/catalog images/checkout images/engine images/options images/secrets
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
 # is on an image that this script has not built.
@@ -30,6 +31,7 @@ run_builder() {
   if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
     arguments+=(--iidfile "$work/id")
   fi
+  pass_build_secrets arguments
   arguments+=(--file "$work/Dockerfile")
 
   forget_image "$selected_reference" # the builder moves the tag
@@ -38,7 +40,7 @@ run_builder() {
     buildah) build_with_buildah "$work" "${arguments[@]}" ;;
     buildkit) build_with_buildkit "$work" "${arguments[@]}" ;;
     legacy) build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" ;;
-  esac 2>&1 | cat -v | tee -- "$work/log" || status=$?
+  esac 2>&1 | forward_log | cat -v | tee -- "$work/log" || status=$?
   trim_build_cache "$builder" "$work/log" "$status"
   ((status == 0)) || return "$status"
 

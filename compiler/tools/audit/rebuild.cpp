@@ -6,7 +6,7 @@
 #include <csignal>
 #include <deque>
 
-#include "compiler/backend/api/deployment.h"
+#include "compiler/backend/api/build_secrets.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/random.h"
@@ -24,6 +24,7 @@ class Rebuild {
 
   Result<oci::Image> run(platform::Environment& environment) const {
     if (const auto written = write_scripts(); !written) return written.failure();
+    if (const auto written = write_secrets(); !written) return written.failure();
     const auto built = run_build_script();
     remove_images("docker", "{{.Repository}}:{{.Tag}}");
     if (std::ranges::any_of(images_, [](const auto& image) { return !image.second->features.empty(); })) {
@@ -46,6 +47,7 @@ class Rebuild {
   void add_with_parents(model::DeclId id) {
     const auto& context = cluster_.images.contexts.at(id);
     if (!images_.emplace(cluster_.model[id].name, &context).second) return;
+    secret_sources_.merge(backend::build_secret_sources(cluster_.model, id));
     for (const auto parent : context.parents) add_with_parents(parent);
   }
 
@@ -87,6 +89,18 @@ class Rebuild {
     return success();
   }
 
+  Status write_secrets() const {
+    if (secret_sources_.empty()) return success();
+    const auto values = settings_.read_secrets(secret_sources_);
+    if (!values) return values.failure();
+    for (const auto& [name, value] : *values) {
+      if (auto written = platform::replace_cache_file(join_path(secrets_.path(), name), value); !written) {
+        return written;
+      }
+    }
+    return success();
+  }
+
   /// Returns a command that runs `words` with the engine of the rebuild.
   std::vector<std::string> with_engine(std::vector<std::string> words) const {
     if (settings_.uses_default_engine) {
@@ -103,7 +117,8 @@ class Rebuild {
       if (log.size() > shown_lines) log.pop_front();
     };
     const auto result = platform::run(
-        {.words = with_engine({"bash", copy_.path() + "/images/build.sh", "--project=" + settings_.project,
+        {.words = with_engine({"env", "HERD_BUILD_SECRETS=" + secrets_.path(), "bash",
+                               copy_.path() + "/images/build.sh", "--project=" + settings_.project,
                                "--network=" + settings_.network, "--bundle=" + build_.name}),
          .on_line = on_line});
     if (result.exit_code == 0) return success();
@@ -126,9 +141,11 @@ class Rebuild {
   const pipeline::Cluster& cluster_;
   const RebuildSettings& settings_;
   std::map<std::string, const image::Context*> images_;  ///< those to build, by name
+  std::map<std::string, backend::Deployment::Secret> secret_sources_;
   /// The start of the temporary names. No builder looks for `localhost/` in a public registry.
   const std::string prefix_ = "localhost/herdc-rebuild-" + platform::random_hex(16) + "/";
   const platform::TemporaryDirectory copy_;
+  const platform::TemporaryDirectory secrets_{platform::memory_directory()};
 };
 
 }  // namespace

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <functional>
+#include <map>
 #include <string>
 
+#include "compiler/backend/api/deployment.h"
 #include "compiler/tools/audit/expectations.h"
 #include "compiler/tools/audit/image_sources.h"
 
@@ -12,6 +15,10 @@ struct RebuildSettings {
   std::string network;               ///< For RUN instructions; empty for the builder's default.
   bool uses_default_engine = false;  ///< Ignores DOCKER_HOST and the current context.
   ReadSettings read;
+  /// Returns the values of build secrets, by name.
+  std::function<Result<std::map<std::string, std::string>>(
+      const std::map<std::string, backend::Deployment::Secret>&)>
+      read_secrets;
 };
 
 /// Builds an image and all of the project's images that it needs from scratch, and reads the result.

@@ -26,6 +26,9 @@ std::string description_of(const Input& build) {
     for (const auto& item : build[key].items()) entries.push_back({item.key(), item.text()});
     parts.emplace_back(entries);
   }
+  for (const auto& use : build["secrets"].items()) {
+    parts.emplace_back(List{use["source"].text(), use["target"].text()});
+  }
   return to_source(parts);
 }
 
@@ -54,6 +57,38 @@ Block& add_build(ComposeContext& context, const std::string& service, const Inpu
     image.put("labels", label.key(), label.text(), label.path());
   }
   return image;
+}
+
+/// Declares the secret for an entry of `build.secrets`, unless another build has it.
+Name declare_build_secret(ComposeContext& context, const Input& secret, const std::string& use) {
+  const auto path = secret["file"].text(), variable = secret["environment"].text();
+  const auto key = fmt::format("build {} {} {}", secret.key(), path, variable);
+  if (const auto known = context.secret_files.find(key); known != context.secret_files.end())
+    return known->second;
+
+  auto& block = context.draft.add("secret", secret.key());
+  context.secret_files.emplace(key, block.name);
+  if (!variable.empty()) {
+    block.set("from_env", variable);
+    return block.name;
+  }
+  if (const auto file = path.empty() ? LocalFile() : context.settings.inspect(path); file.is_in_project) {
+    context.draft.private_paths.insert(path);
+    block.secret_value = file.text.value_or("");
+  }
+  if (block.secret_value.empty()) {
+    context.draft.lose(
+        use, fmt::format("the value was not read; pass it to `herdc secret set {}`", block.name.text()));
+  }
+  return block.name;
+}
+
+void add_build_secrets(ComposeContext& context, const Input& project, const Input& build, Block& image) {
+  for (const auto& use : build["secrets"].items()) {
+    const auto source = use["source"].text();
+    const auto secret = declare_build_secret(context, project["secrets"][source], use.path());
+    image.put("build_secrets", use["target"].text(source), secret, use.path());
+  }
 }
 
 /// Returns the references under which Compose and the other Dockerfiles know the image of `service`.
@@ -91,7 +126,10 @@ Block* declare_build(ComposeContext& context, const ComposeProject& project, con
     return nullptr;
   }
   auto*& image = context.images[description_of(build)];
-  if (image == nullptr) image = &add_build(context, service.key(), build);
+  if (image == nullptr) {
+    image = &add_build(context, service.key(), build);
+    add_build_secrets(context, project.model, build, *image);
+  }
   for (const auto& tag : tags_of(project.model, service)) {
     if (const auto name = dockerfile::parse_image_name(tag)) image->tags.insert(name->text());
   }

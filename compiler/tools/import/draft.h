@@ -43,6 +43,7 @@ struct Block {
   std::string comment = {};
   bool is_from_arguments = false;  ///< the user has given its fields, so `repair` drops none
   bool is_needed = false;          ///< it is written even if it is auxiliary and no field uses it
+  bool is_implied = false;         ///< a secret that `secret_env` declares, so that only its value is written
   std::vector<Field> fields = {};
   std::set<int> allowed = {};                     ///< the codes that it suppresses
   std::map<std::string, std::string> files = {};  ///< to create with it, by relative path

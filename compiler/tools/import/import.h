@@ -76,6 +76,10 @@ Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs);
 /// columns. Fails if it has no host.
 Status add_inventory(Draft& draft, const Input& inventory, const std::vector<std::string>& wanted);
 
+/// Replaces the secrets that are only the values of variables with their own names by entries of
+/// `secret_env`, if there are several.
+void list_secret_variables(Draft& draft);
+
 /// Moves the variables that several blocks have in common into maps, which these blocks then merge.
 void share_environments(Draft& draft);
 

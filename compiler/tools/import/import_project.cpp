@@ -52,6 +52,7 @@ class ProjectImporter {
       compile(render(draft), sink);
       return sink.sorted().size();
     };
+    list_secret_variables(draft_);
     auto shared = draft_;
     share_environments(shared);
     if (count_findings(shared) <= count_findings(draft_)) draft_ = std::move(shared);

@@ -87,6 +87,7 @@ class Renderer {
   Rendering run() && {
     for (const auto& block : draft_.blocks) {
       if (!block.is_auxiliary() || block.is_needed) add_with_uses(block);
+      if (block.is_implied) result_.blocks.push_back(&block);
     }
     return std::move(result_);
   }

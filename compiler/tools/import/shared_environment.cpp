@@ -1,7 +1,9 @@
-// Writes the variables that several services have in common only once.
+// Shortens the environments: lists secret variables, and writes those that several services have in common
+// only once.
 
 #include <algorithm>
 
+#include "compiler/model/stored_secrets.h"
 #include "compiler/tools/import/import.h"
 
 namespace herdc::importer {
@@ -10,6 +12,8 @@ namespace {
 /// A map is worth its name only if it has this many entries, and saves this many lines.
 constexpr std::size_t fewest_entries = 2;
 constexpr std::size_t fewest_saved_lines = 4;
+/// Fewer secrets keep their blocks, which show where to add a source.
+constexpr std::size_t fewest_listed_secrets = 3;
 
 using Users = std::vector<std::size_t>;  ///< indices of `Draft::blocks`
 
@@ -54,7 +58,44 @@ void merge_environment(Block& block, List maps) {
   block.set("env", maps.size() == 1 ? maps.front() : Merge{maps});
 }
 
+/// Returns whether `field` is the long form of an entry of `secret_env` for `secret`.
+bool is_variable_of(const Field& field, const Block& secret) {
+  return is_variable(field) && field.value == Expression(secret.name) &&
+         model::secret_of_variable(*field.key) == secret.name.text();
+}
+
+/// Returns whether `block` is a secret without fields, all of whose uses are such variables.
+bool can_be_implied(const Draft& draft, const Block& block) {
+  if (block.kind != "secret" || !block.fields.empty() || !block.comment.empty()) return false;
+  bool is_used = false;
+  for (const auto& user : draft.blocks) {
+    for (const auto& field : user.fields) {
+      if (std::ranges::count(field.value.uses(), block.name.text()) == 0) continue;
+      if (!is_variable_of(field, block)) return false;
+      is_used = true;
+    }
+  }
+  return is_used;
+}
+
 }  // namespace
+
+void list_secret_variables(Draft& draft) {
+  std::vector<Block*> secrets;
+  for (auto& block : draft.blocks) {
+    if (can_be_implied(draft, block)) secrets.push_back(&block);
+  }
+  if (secrets.size() < fewest_listed_secrets) return;
+  for (auto* secret : secrets) {
+    secret->is_implied = true;
+    for (auto& user : draft.blocks) {
+      for (auto& field : user.fields) {
+        if (!is_variable_of(field, *secret)) continue;
+        field = Field{.group = Name("secret_env"), .value = *field.key, .source = field.source};
+      }
+    }
+  }
+}
 
 void share_environments(Draft& draft) {
   const auto groups = common_variables(draft);

@@ -524,6 +524,9 @@ class Generator {
       context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
       docker::ImageBuild image{
           model_[id].name, {model_[id].span}, &context, {}, model::ImageView(model_[id])};
+      for (const auto& [key, secret] : image.fields.build_secrets()) {
+        need_secret(model::SecretView(model_[*secret]));
+      }
       for (const auto parent : context.parents) image.parents.push_back(model_[parent].name);
       result_.files.add(
           docker::image_entry(image).finish("images/build.d/" + image.directory + ".conf", "", false));

@@ -18,9 +18,14 @@ bool use_containers(Selection& selection, const Unit& proxy, const haproxy::Rout
                     haproxy::Target& target) {
   if (!target.port) {
     for (auto& server : target.servers) {
-      server.address = selection.localize(proxy, "servers", server.address);
-      server.is_container = server.address != server.name;
-      if (!server.is_container) selection.note("Sends requests to the real `servers`", route.label);
+      const auto local = selection.localize(proxy, "servers", server.address);
+      if (local == server.address) {
+        selection.note("Sends requests to the real `servers`", route.label);
+        continue;
+      }
+      server.address = local;
+      server.is_container = true;
+      server.follows_dns = false;
     }
     return true;
   }

@@ -6,6 +6,7 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/backend/api/build_secrets.h"
 #include "compiler/images/source_context.h"
 #include "compiler/output/paths.h"
 #include "compiler/tools/audit/passed_audits.h"
@@ -207,6 +208,13 @@ std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster) {
     }
   }
   return builds;
+}
+
+std::map<std::string, backend::Deployment::Secret> build_secret_sources(
+    const pipeline::Cluster& cluster, const std::vector<OutdatedBuild>& builds) {
+  std::map<std::string, backend::Deployment::Secret> sources;
+  for (const auto& build : builds) sources.merge(backend::build_secret_sources(cluster.model, build.image));
+  return sources;
 }
 
 std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds) {

@@ -19,6 +19,10 @@ Result<std::vector<OutdatedBuild>> outdated_builds(const tools::Project& project
 /// Works like `outdated_builds`, for a cluster whose contexts already have their digests.
 std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster);
 
+/// Returns the sources of the `build_secrets` that these builds need, by the name of each secret.
+std::map<std::string, backend::Deployment::Secret> build_secret_sources(
+    const pipeline::Cluster& cluster, const std::vector<OutdatedBuild>& builds);
+
 /// Returns the `image::build_key` of each build.
 std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
 

@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 
 import grpc_echo
+import names
 import traffic
 from client import PROXY, check, get, status, until
 from proxy import Proxy
@@ -49,7 +50,8 @@ def certificate(file, name):
 
 def write_secrets(secrets):
     secrets.mkdir(exist_ok=True)
-    for file, name in (("certificate", "a.example.com"), ("second", "b.example.com"), ("authority", "web.internal")):
+    for file, name in (("certificate", "a.example.com"), ("second", "b.example.com"), ("authority", "web.internal"),
+                       ("external", "api.example.net")):
         certificate(secrets / file, name)
     hashed = subprocess.check_output(["openssl", "passwd", "-6", "secret"], text=True)
     (secrets / "people").write_text("alice:" + hashed)
@@ -118,6 +120,7 @@ def main():
     work = Path(sys.argv[1])
     subprocess.run([HERE.parent / "haproxy/install.sh", work / "tree"], check=True)
     subprocess.run(["ip", "addr", "add", "10.89.0.1/24", "dev", "herd0"], check=True)
+    names.configure_resolver()
     write_secrets(Path("/run/secrets"))
     marathon = start_servers(Path("/run/secrets"))
     source = "".join(file.read_text() for file in sorted(HERE.glob("*.herd")))

@@ -12,6 +12,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 import grpc_echo
+import names
 from client import PROXY, ask, check, get, status, until, up
 
 POSTGRES_PORT = 31432
@@ -245,3 +246,7 @@ def test_service_ports(proxy, _):
         check(backend.isdigit() and query("commit; select pg_backend_pid();") == backend, "the connection was lost")
     check(subprocess.check_output([*psql, "-c", "select n from t"], text=True) == "42\n", "a new connection")
     subprocess.run([programs / "pg_ctl", "stop", "-D", data, "-m", "immediate"], **as_postgres)
+
+
+def test_names(proxy, _):
+    names.test(proxy)

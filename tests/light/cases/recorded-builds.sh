@@ -1,4 +1,4 @@
-# `herdc build --images`, and generated scripts that run the recorded build or nothing.
+# `herdc build --images`, generated scripts that run the recorded build or nothing, and the secrets of a build.
 require docker-registry
 start_light_hosts ops100
 registry=$network.1:5000
@@ -78,3 +78,61 @@ log "the pushed build runs"
 record_digest "$pushed"
 expect 0 ops100 "$script"
 assert_equal "the image" "$(recorded id)" "$(running)"
+
+log "a build needs the value of its secret"
+mkdir "$source/private"
+cat >"$source/private/Dockerfile" <<'END'
+FROM web
+RUN --mount=type=secret,id=login echo "read $(cat /run/secrets/login)"; cat /run/secrets/login | md5sum >/proof
+END
+declare_in_project <<'END'
+image private { dockerfile = "private/Dockerfile", hermetic = true, replication = "stateless" }
+service client from small { image = private, on = ops, args = ["sleep", "3600"] }
+END
+expect 0 workstation herdc build --images # BuildKit now has the step in its cache, without the secret
+change cluster.herd '"private/Dockerfile",' '"private/Dockerfile", build_secrets { login = build-login },'
+change cluster.herd 'image = private,' 'image = private, secret_env = ["API_TOKEN"],'
+declare_in_project <<<'secret build-login { from_env = "LOGIN" }'
+store_secret api-token <<<"from the list"
+refused --status 2 "the environment variable LOGIN is not set" herdc build --images
+refused --status 2 "image private needs the build secret build-login" generated/e2e/images/build.sh
+
+log "a step receives it, and no layer, history, log, argument or file has it"
+cat >"$home/bin/docker" <<END
+#!/bin/bash
+echo "\$*" >>/root/calls
+exec $docker "\$@"
+END
+chmod +x "$home/bin/docker"
+with_login() { on workstation bash -c 'LOGIN=$(</root/login) exec "$@"' - "$@"; }
+
+# check_build COMMAND...: builds `private` with a new value, and searches the results.
+check_build() {
+  local id
+  echo "$secret_marker $RANDOM" >"$home/login"
+  with_login "$@" >"$WORK/log" 2>&1 || fail "$*: $(<"$WORK/log")"
+  assert_no_secret "the log" 'read ********' <"$WORK/log"
+  assert_no_secret "the arguments" --secret=id=login <"$home/calls"
+  id=$(jq --raw-output .images.e2e.private.id "$source/herd.lock")
+  assert_equal "the value in the step" "$(printf %s "$(<"$home/login")" | md5sum)" \
+    "$(on workstation docker run --rm --network none "$id" cat /proof)"
+  on workstation docker save "$id" | assert_no_secret "the image" /run/secrets/login
+  find "$source" -type f -exec cat {} + | assert_no_secret "the project" build-login
+}
+check_build herdc build --images --verbose
+
+log "so does a deployment, whether it builds here or on a host, and an audit"
+check_build herdc deploy --yes --verbose --rebuild private
+assert_equal "a variable of secret_env" "from the list" "$(on ops100 docker exec client sh -c "echo \$API_TOKEN")"
+echo "$secret_marker on the host" >"$home/login"
+with_login herdc deploy --yes --rebuild private --build-host ops100 >"$WORK/log" 2>&1 || fail "$(<"$WORK/log")"
+assert_equal "the value in the step" "$(printf %s "$(<"$home/login")" | md5sum)" \
+  "$(on ops100 docker exec client cat /proof)"
+if on ops100 grep -rlF "$secret_marker" /var/lib/docker /var/lib/herd; then
+  fail "the host has kept the secret"
+fi
+with_login herdc audit generated/e2e/images/bundle/private.tar --rebuild --require reproduced >"$WORK/log" 2>&1 ||
+  fail "$(<"$WORK/log")"
+
+log "a deployment that builds nothing does not need it"
+deploy

@@ -98,6 +98,7 @@ export_secret() { # NUMBER NAME
 
 build_images() {
   local script=$directory/images/build.sh
+  local -x HERD_BUILD_SECRETS=$directory/secrets
   [[ -e $script ]] || return 0
   if [[ -e $directory/images/unlocked.sh ]] && ! "$script" --project="$sources" --dry-run >/dev/null 2>&1; then
     printf 'The builds that herd.lock records are not available, so the images are built from their Dockerfiles.\n'
