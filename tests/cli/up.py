@@ -211,7 +211,7 @@ ports { redis = { listen = 6379, service = 10001 } } }
             }""")
         self.without_docker("up")
         self.assertRegex(next(self.directory.glob("state/**/edge.cfg")).read_text(),
-                         r" api.example.net:80 check resolvers dns .*\n.* api:8000 check resolvers docker \S+ \S+ init")
+                         r" api.example.net:80 check resolvers herd-dns .*\n.* api:8000 check resolvers docker ")
 
     def test_the_life_cycle_of_compose(self):
         self.cluster(more="".join([

@@ -270,7 +270,7 @@ std::string server_options(const Route& route, const Target& target, const Serve
   // With `libc`, a DNS server that does not answer would delay the start for each name. The container's start
   // script provides the `last` address instead.
   if (server.follows_dns) {
-    options += " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr last,none";
+    options += " resolvers herd-dns resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr last,none";
   }
   return options;
 }
@@ -342,7 +342,7 @@ void add_resolvers(Lines& lines, const Proxy& proxy) {
                 "  timeout retry 1s"});
   add_resolver(
       lines, proxy, &Server::follows_dns,
-      {"resolvers dns", "  parse-resolv-conf", "  accepted_payload_size 8192", "  timeout resolve 2s",
+      {"resolvers herd-dns", "  parse-resolv-conf", "  accepted_payload_size 8192", "  timeout resolve 2s",
        "  timeout retry 1s",
        "  # While DNS fails, a server keeps its last address. It is down once its name does not exist.",
        "  hold timeout 7d", "  hold refused 7d", "  hold other 7d", "  hold nx 30s"});

@@ -94,7 +94,7 @@ class Rebuild {
     const auto values = settings_.read_secrets(secret_sources_);
     if (!values) return values.failure();
     for (const auto& [name, value] : *values) {
-      if (auto written = platform::replace_cache_file(join_path(secrets_.path(), name), value); !written) {
+      if (auto written = platform::replace_file({secrets_.path(), name}, value); !written) {
         return written;
       }
     }
