@@ -88,17 +88,17 @@ print_moved_routes() {
   done
 }
 
-# keeps_address TABLE KEY HEALTHY_ADDRESS: tests whether the row of a server still leads to where the proxy has a
-# healthy one of that name. HEALTHY_ADDRESS is empty if it has none.
+# keeps_address TABLE KEY SERVING_ADDRESS: tests whether the row of a server still leads to where the proxy has a
+# healthy one of that name. SERVING_ADDRESS is empty if it has none.
 keeps_address() {
-  local table=$1 key=$2 healthy_address=$3
+  local table=$1 key=$2 serving_address=$3
   if has_field "$table" server "$key" follows_dns; then
-    [[ -n $healthy_address ]] # the DNS name and the port are the server's name
+    [[ -n $serving_address ]] # the DNS name and the port are the server's name
     return
   fi
   find_field "$table" server "$key" address
   # The name of a container cannot be compared with the address that it has resolved to.
-  [[ $REPLY == "$healthy_address" || ! $REPLY =~ ^[0-9.]+:[0-9]+$ ]]
+  [[ $REPLY == "$serving_address" || ! $REPLY =~ ^[0-9.]+:[0-9]+$ ]]
 }
 
 # has_weight TABLE server|slots KEY: tests whether the servers of a row receive requests.
