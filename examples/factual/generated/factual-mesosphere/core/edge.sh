@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.com:5000/haproxy:803c974d438f089fedec1383c2ef2563
+    registry.example.com:5000/haproxy:66bf8ccc95d9a14a10fe3925fd6141c8
   )
   host_names=(
     ops100:10.0.0.100

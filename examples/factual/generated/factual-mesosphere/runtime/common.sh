@@ -112,12 +112,17 @@ captured_log=''     # its standard error
 capture_directory='' # private to this run
 secret_lines=()      # the longest come first, because one may contain another
 
-# begin_capture DIRECTORY: keeps the output in DIRECTORY, and hides each line of the files in DIRECTORY/secrets. Lines
-# of fewer than four bytes, such as the braces of JSON, would match too much.
+# begin_capture DIRECTORY: keeps the output in DIRECTORY, and hides the files in DIRECTORY/secrets.
 begin_capture() {
-  local file line
   capture_directory=$1
-  for file in "$capture_directory"/secrets/*; do
+  add_secret_lines "$capture_directory"/secrets/*
+}
+
+# add_secret_lines FILE...: makes `redact` hide each line of these files. Lines of fewer than four bytes, such as the
+# braces of JSON, would match too much.
+add_secret_lines() {
+  local file line
+  for file in "$@"; do
     [[ -f $file ]] || continue
     while IFS= read -r line || [[ -n $line ]]; do
       ((${#line} >= 4)) || continue
@@ -249,7 +254,7 @@ capture_with_progress() {
 # Copies the standard input without the secrets. Keeps reading after the connection is lost.
 forward_log() {
   local line
-  while IFS= read -r line; do
+  while IFS= read -r line || [[ -n $line ]]; do
     redact "$line"
     printf '%s\n' "$REPLY" || true
   done

@@ -10,7 +10,7 @@ add_runtime_file images/build.sh <<'END_OF_RUNTIME_FILE'
 # images/build.sh, which builds the images of a cluster in dependency order.
 import common/messages common/pins common/project docker/client docker/fetch docker/images
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
-import images/provide images/publish docker/receive
+import images/provide images/publish images/secrets docker/receive
 
 declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
@@ -66,8 +66,9 @@ plan_builds() {
     for needed in "$name" "${selected_parents[@]}"; do
       is_image_needed[$needed]=yes
     done
-    if ! has_current_build && ! choose_builder; then
-      status=$could_not_run
+    if ! has_current_build; then
+      choose_builder || status=$could_not_run
+      require_build_secrets || status=$could_not_run
     fi
   done
   ((status == converged)) || exit "$status"
@@ -604,6 +605,7 @@ locked_context=''
 architectures=()     # of the hosts that need it
 image_flags=()       # for the builder; the first one of a hermetic image is --network=none
 features=()          # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
+build_secrets=()     # pairs: the ID in the Dockerfile, the name of the secret
 is_host_image=''     # `yes` if it is the `os` of a group
 context=''           # the build context, relative to the checkout; empty if it is in the generated directory
 source_dockerfile='' # relative to the checkout
@@ -642,7 +644,7 @@ select_image() {
   read -r -a selected_parents <<<"${comes_after[$name]-}"
   IFS=, read -r locked_id locked_digest locked_context <<<"${recorded[$selected_key]-}"
 
-  architectures=(amd64) image_flags=() features=() is_host_image=''
+  architectures=(amd64) image_flags=() features=() build_secrets=() is_host_image=''
   context='' source_dockerfile='' ignore_digest='' ignore_rules=()
   if declare -F "options_of_$name" >/dev/null; then
     "options_of_$name"
@@ -1168,8 +1170,8 @@ Options:
   --help            Show this help and exit
 
 Environment:
-  HERD_SECRETS      Directory with a file for the password of each \`login\` \
-[default: the credentials of \`docker login\`]
+  HERD_SECRETS      Directory with a file for each secret in the \`build_secrets\` of the images to build, and for the
+                    password of each \`login\`, which defaults to the credentials of \`docker login\`
 
 Exit status: 0 success, 1 failure, 2 could not run.
 END
@@ -1408,8 +1410,9 @@ add_runtime_file images/run_builder.sh <<'END_OF_RUNTIME_FILE'
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
 # which receives the ID of the image.
-import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
-import images/builders images/cache images/catalog images/checkout images/engine images/options
+import common/capture common/lists common/logins common/messages common/project
+import docker/answers docker/client docker/fetch docker/images
+import images/builders images/cache images/catalog images/checkout images/engine images/options images/secrets
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
 # is on an image that this script has not built.
@@ -1435,6 +1438,7 @@ run_builder() {
   if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
     arguments+=(--iidfile "$work/id")
   fi
+  pass_build_secrets arguments
   arguments+=(--file "$work/Dockerfile")
 
   forget_image "$selected_reference" # the builder moves the tag
@@ -1443,7 +1447,7 @@ run_builder() {
     buildah) build_with_buildah "$work" "${arguments[@]}" ;;
     buildkit) build_with_buildkit "$work" "${arguments[@]}" ;;
     legacy) build_with_legacy_builder "$work" "$is_tag_foreign" "${arguments[@]}" ;;
-  esac 2>&1 | cat -v | tee -- "$work/log" || status=$?
+  esac 2>&1 | forward_log | cat -v | tee -- "$work/log" || status=$?
   trim_build_cache "$builder" "$work/log" "$status"
   ((status == 0)) || return "$status"
 
@@ -1571,5 +1575,44 @@ check_host_image() {
     print_line "  | $problem" >&2
   done <<<"$problems"
   exit "$failed"
+}
+END_OF_RUNTIME_FILE
+
+# ==== images/secrets.sh ===============================================================================================
+add_runtime_file images/secrets.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The build secrets of the selected image. The builder reads each one from its file, and mounts it only during a step.
+import common/capture common/messages images/catalog
+
+# herdc sets HERD_BUILD_SECRETS where it leaves the logins to the user's HERD_SECRETS.
+readonly build_secret_directory=${HERD_BUILD_SECRETS:-${HERD_SECRETS-}}
+
+# Fails, and logs why, unless each secret has a file that a builder can read.
+require_build_secrets() {
+  local i name file status=0
+  for ((i = 0; i < ${#build_secrets[@]}; i += 2)); do
+    name=${build_secrets[i + 1]}
+    file=$build_secret_directory/$name
+    if [[ -z $build_secret_directory || ! -f $file || ! -r $file || ! -s $file ]]; then
+      log_error "image $selected_name needs the build secret $name;" \
+        "run \`herdc build --images\`, or set HERD_SECRETS to a directory with the value in the file $name"
+      status=1
+    elif [[ $file == *[,\"]* ]]; then # the value of `--secret` is a line of CSV
+      log_error "a builder cannot read $file, because its path contains a comma or a quote"
+      status=1
+    fi
+  done
+  return "$status"
+}
+
+# pass_build_secrets ARRAY_NAME: appends the builder's options to an array, and makes `forward_log` hide the values.
+pass_build_secrets() {
+  local -n builder_options=$1
+  local i file
+  for ((i = 0; i < ${#build_secrets[@]}; i += 2)); do
+    file=$build_secret_directory/${build_secrets[i + 1]}
+    builder_options+=("--secret=id=${build_secrets[i]},src=$file")
+    add_secret_lines "$file"
+  done
 }
 END_OF_RUNTIME_FILE

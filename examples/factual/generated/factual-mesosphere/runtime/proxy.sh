@@ -888,8 +888,7 @@ print_moved_routes() {
     has_weight "$table" server "$key" || continue
     find_field "$table" server "$key" address
     addresses[${key%%/*}]+=" $REPLY"
-    # A name cannot be compared with the address that it has resolved to.
-    if [[ $REPLY == "${healthy_address[$key]-}" || ! $REPLY =~ ^[0-9.]+:[0-9]+$ ]]; then
+    if keeps_address "$table" "$key" "${healthy_address[$key]-}"; then
       is_kept[${key%%/*}]=yes
     fi
   done
@@ -900,6 +899,19 @@ print_moved_routes() {
       echo "$backend${addresses[$backend]}"
     fi
   done
+}
+
+# keeps_address TABLE KEY SERVING_ADDRESS: tests whether the row of a server still leads to where the proxy has a
+# healthy one of that name. SERVING_ADDRESS is empty if it has none.
+keeps_address() {
+  local table=$1 key=$2 serving_address=$3
+  if has_field "$table" server "$key" follows_dns; then
+    [[ -n $serving_address ]] # the DNS name and the port are the server's name
+    return
+  fi
+  find_field "$table" server "$key" address
+  # The name of a container cannot be compared with the address that it has resolved to.
+  [[ $REPLY == "$serving_address" || ! $REPLY =~ ^[0-9.]+:[0-9]+$ ]]
 }
 
 # has_weight TABLE server|slots KEY: tests whether the servers of a row receive requests.

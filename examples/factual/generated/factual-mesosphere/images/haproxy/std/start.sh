@@ -133,19 +133,29 @@ files_digest() {
   sha256sum -- "${files[@]}" | sha256sum | cut -d ' ' -f 1
 }
 
+# Prints "NAME ADDRESS" for the DNS names of servers that resolve in time. HAProxy's own first answer would arrive after
+# its first requests, and its `init-addr libc` would wait for one name after the other.
+resolve_names() (
+  while read -r name; do
+    timeout 2 getent ahostsv4 "$name." | awk -v name="$name" 'NR == 1 { print name, $1 }' &
+  done < <(sed -n '/^server .* follows_dns=/s/.* address=\([^ :]*\).*/\1/p' "$route_table" | sort -u)
+  wait
+)
+
 # Writes the server state file. A port in that file overrides the configuration, so only the servers that still match
 # the configuration are kept.
 save_state() {
   local dump
+  resolve_names >"$run/resolved"
   if ! dump=$(admin_command 'show servers state' 2>/dev/null) || [[ $dump != 1$'\n'* ]]; then
     dump=''
   fi
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
   awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" -v drained="$data/drained" \
-    -f "$library/haproxy-state.awk" "$route_table" "$run/dump" >"$run/servers.state.new"
+    -v resolved="$run/resolved" -f "$library/haproxy-state.awk" "$route_table" "$run/dump" >"$run/servers.state.new"
   mv "$run/servers.state.new" "$run/servers.state"
-  rm -f "$run/dump" "$run/settled"
+  rm -f "$run/dump" "$run/resolved" "$run/settled"
 }
 
 # --- Commands ---

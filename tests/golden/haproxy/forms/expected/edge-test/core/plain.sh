@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
-    edge-test.invalid/haproxy:92d16c3607025179966fb3bec699e49a
+    edge-test.invalid/haproxy:401e1a37a0060689a756b1966e8483dd
   )
   host_names=(
     edge1:10.88.0.1

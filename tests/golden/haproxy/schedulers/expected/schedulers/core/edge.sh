@@ -31,7 +31,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.org/haproxy:92d16c3607025179966fb3bec699e49a
+    registry.example.org/haproxy:401e1a37a0060689a756b1966e8483dd
   )
   host_names=(
     ops1:10.0.0.1
