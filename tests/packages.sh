@@ -67,6 +67,7 @@ integration_set=(
   python3-ruamel.yaml                              # a YAML 1.2 parser for the test of the YAML printer
   pre-commit                                       # the hooks of .pre-commit-hooks.yaml
   ansible-core ansible-lint                        # the generated playbook, and vault files
+  prometheus prometheus-alertmanager               # the rules of the alerts, and their messages
   bind9 bind9-utils bind9-dnsutils                 # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc                          # the consumer of dhcp/, and a DHCP client
   nginx-light                                      # serves dns/, dhcp/ and pxe/ from git
@@ -80,7 +81,6 @@ boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa)
 
 if [[ $(system) == 'debian 12' ]]; then
   build_set+=(catch2)
-  integration_set+=(prometheus) # promtool
 else
   build_set+=(libcatch2-dev)
   integration_set+=(docker-cli docker-buildx promtool)
@@ -90,6 +90,7 @@ fi
 units=(
   haproxy.service postgresql.service docker.service docker.socket containerd.service docker-registry.service
   named.service named-resolvconf.service kea-dhcp4-server.service nginx.service prometheus.service
+  prometheus-alertmanager.service
 )
 
 fail() {

@@ -13,6 +13,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/engines/nomad.h"
 #include "compiler/support/base/regex.h"
@@ -238,14 +239,19 @@ class SecretSearch {
 
 /// With host networking, every port of the process is exposed and can conflict with other services.
 void check_host_networking(const Model& model, DiagnosticSink& sink) {
+  const auto alerts = topology::evaluator_of(model).alerts();
   const auto check = [&](auto container) {
     const auto network = host_network(*container, container.network());
     if (!network || !container.image()) return;
     auto& finding = sink.report(catalog::host_networking, network.span(), container->path);
-    finding
-        .with_note(container->span,
-                   fmt::format("the {} is declared here", model::keyword_of(model, container)))
-        .with_hint("remove `network`, and list the ports to publish in `ports`");
+    finding.with_note(container->span,
+                      fmt::format("the {} is declared here", model::keyword_of(model, container)));
+    const auto id = model.id_of(*container);
+    if (alerts.exporter() == id || alerts.notifier() == id) {
+      finding.with_hint("the alerts need the host's network to report a failure of Docker");
+      return;
+    }
+    finding.with_hint("remove `network`, and list the ports to publish in `ports`");
     if (container.network()) finding.with_fix(diagnostics::removal_fix(network.span()));
   };
   std::ranges::for_each(all<Workload>(model), check);

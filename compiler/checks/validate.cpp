@@ -9,8 +9,10 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/subnets.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/host_layout.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/jobs.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/stored_secrets.h"
@@ -245,13 +247,31 @@ void validate_bind_mounts(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+/// Returns whether herdc reserves a directory for the service or the job that declares a volume. It has the
+/// name of that owner, or that of a declaration inside it which nothing outside has too.
+bool is_own_storage(const Model& model, VolumeView volume, const std::string& path) {
+  const auto owner = volume->owner;
+  if (!owner.valid() || !model::is_server_storage(path)) return false;
+  const auto keyword = model::keyword_of(model, model[owner]);
+  if (keyword != "service" && keyword != "job") return false;
+  if (path == model::server_storage(model[owner].name)) return true;
+
+  bool is_inside = false;
+  for (const auto& one : model.declarations) {
+    if (model::server_storage(one.name) != path) continue;
+    if (one.owner != owner) return false;
+    is_inside = true;
+  }
+  return is_inside;
+}
+
 bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink) {
   const bool valid = validate_volume_form(model, volume, sink);
   // A system path does not make the volume invalid, because the error can be suppressed.
   const auto mark = sink.mark();
   for (const auto path : volume.host_path().variants()) {
     // herdc's own servers get their directories as a default.
-    if (path.is_set() && model::is_system_path(*path) &&
+    if (path.is_set() && model::is_system_path(*path) && !is_own_storage(model, volume, *path) &&
         model::exposes_host(*path, is_mounted_writable(model, volume))) {
       sink.report(catalog::dangerous_path, path.span(), *path)
           .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");

@@ -64,4 +64,11 @@ bool is_server_storage(std::string_view path) {
   return std::ranges::any_of(components, is_name) && std::ranges::count(components, "..") == 0;
 }
 
+bool is_report_directory(std::string_view path) {
+  const auto parent = replace_all(layout_paths().at("reports"), "<deployment>/", "");
+  if (!path.starts_with(parent)) return false;
+  const auto name = path.substr(parent.size());
+  return !name.empty() && !name.starts_with('.') && name.find('/') == std::string_view::npos;
+}
+
 }  // namespace herdc::model

@@ -17,4 +17,8 @@ std::string server_storage(std::string_view service);
 /// Returns whether `path` is such a directory or is in one. A path that contains `..` never is.
 bool is_server_storage(std::string_view path);
 
+/// Returns whether `path` is the directory in which a deployment publishes the report of a host for the
+/// alerts.
+bool is_report_directory(std::string_view path);
+
 }  // namespace herdc::model

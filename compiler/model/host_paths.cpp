@@ -91,7 +91,8 @@ bool is_system_path(std::string_view path) {
 
 bool exposes_host(std::string_view path, bool is_writable) {
   const bool is_log = is_within(path, "/var/log") && !has_parent_component(path);
-  return is_system_path(path) && (is_writable || !(is_log || is_time_zone_file(path)));
+  const bool is_public = is_log || is_time_zone_file(path) || is_report_directory(path);
+  return is_system_path(path) && (is_writable || !is_public);
 }
 
 bool is_time_zone_file(std::string_view path) {

@@ -14,7 +14,8 @@ std::string canonical_host_path(std::string_view path);
 /// herdc, or contains such a path. A path that contains `..` always counts.
 bool is_system_path(std::string_view path);
 
-/// Returns whether a mount of `path` needs a suppression. The time zone and the logs may be read.
+/// Returns whether a mount of `path` needs a suppression. The time zone, the logs and the report for the
+/// alerts may be read.
 bool exposes_host(std::string_view path, bool is_writable);
 
 /// Returns whether `path` is one of the files that hold the host's time zone, which containers often mount.

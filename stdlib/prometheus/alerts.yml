@@ -1,16 +1,30 @@
 # The rules that are the same for all clusters. docs/reference/alerts.md describes them, and the series that herdc
-# generates from the source: herd:member, herd:quorum, herd:lost, herd:cut_off, herd:optional_route and herd:source.
+# generates from the source: herd:member, herd:quorum, herd:lost, herd:cut_off, herd:optional_route, herd:source and
+# herd:hidden.
 #
 # A host controls its own metrics, except for the labels `job` and `instance`. So each rule that reads one keeps only
-# the labels that it needs, and counts it only for a service that the source declares there.
+# the labels that it needs, and only a service that the source declares there has effects on others.
 groups:
   - name: herd
     rules:
       # --- Hosts ---
 
+      # Prometheus discards the whole answer of such a target.
+      - record: herd:oversized
+        expr: |
+          group by (instance, job) (
+            scrape_body_size_bytes == -1 or 0 < scrape_sample_limit < scrape_samples_post_metric_relabeling
+          )
       # Any other target on a host shows that only its exporter has failed.
       - record: herd:down
-        expr: max by (instance) (up) == 0 and on (instance) up{job="node"}
+        expr: max by (instance) (up) == 0 and on (instance) up{job="node"} unless on (instance) herd:oversized
+      # The value is the time at which a report that is not old was scraped.
+      - record: herd:reported
+        expr: |
+          max by (instance) (timestamp(herd_report_time_seconds{job="node"})) and (
+            max by (instance) (node_time_seconds{job="node"}) - max by (instance) (herd_report_time_seconds{job="node"})
+              < \(max_report_seconds)
+          )
       # A host stays drained while it is powered off.
       - record: herd:drained
         expr: |
@@ -19,6 +33,12 @@ groups:
 
       # --- Services ---
 
+      # After `herdc deploy --only`, a host can run a service that these rules do not know yet.
+      - record: herd:monitored
+        expr: |
+          group by (instance, service, cause) (herd:member) or on (instance, service) label_replace(
+            group by (instance, service) (herd_version{job="node"}), "cause", "new services of $1", "instance", "(.*)"
+          )
       - record: herd:stopped
         expr: herd:member and on (instance, service) herd_stopped{job="node"}
       # 1 for a member whose host is up and that was not stopped on request, and otherwise 0.
@@ -58,6 +78,16 @@ groups:
         expr: group by (service) (herd:healthy{role="service"} == 0) unless on (service) herd:effect{rank=~"[1-5]"}
         labels: { rank: "6", effect: is degraded }
 
+      - record: herd:version
+        expr: |
+          max by (instance, service) (herd_version{job="node"}) and on (instance, service) herd:member
+            unless on (instance, service) herd:stopped unless on (instance) herd:drained == 1
+      # The value is the time since which the instances of a service have differed.
+      - record: herd:mixed
+        expr: |
+          (herd:mixed or time() * group by (service) (herd:version))
+            and max by (service) (herd:version) != min by (service) (herd:version)
+
       # --- Outages, which cause no message ---
 
       # An outage hides its effects. It starts before they can cause a message, and lasts until they have recovered.
@@ -88,6 +118,21 @@ groups:
         labels: { scope: remainder }
         for: \(outage_delay)
         keep_firing_for: \(recovery)
+      # A route without a server, or a proxy without a healthy member
+      - record: herd:dead_route
+        expr: |
+          group by (service, subject) (
+            herd_check_failed{job="node", check="route"} and on (instance, service) herd:member
+              unless on (service, subject) label_replace(herd:optional_route, "subject", "$1", "route", "(.*)")
+              or herd:unavailable and on (service) herd:source{route!=""}
+          )
+      # While this fires, commands set no silence; see notify.sh. So its cause has been reported when it ends,
+      # unless that was stopped on request.
+      - alert: Outage
+        expr: |
+          herd:dead_route and count_over_time(herd:dead_route[\(24 * period)s]) >= 12
+            unless count_over_time(herd:dead_route[\(48 * period)s]) > 36
+        labels: { scope: route }
 
       # --- Symptoms. Those with the same `cause` share a message. ---
 
@@ -98,17 +143,23 @@ groups:
       - record: herd:symptom
         expr: |
           group by (instance, message) (herd_report_failed{job="node"}) or on (instance) label_replace(
-            group by (instance) (up{job="node"}) unless herd:down unless (
-              max by (instance) (node_time_seconds{job="node"}) - max by (instance) (herd_report_time_seconds{job="node"})
-                < \(max_report_seconds)
-            ),
+            group by (instance) (herd:oversized{job="node"}), "message", "has more metrics than `sample_limit` allows", "", ""
+          ) or on (instance) label_replace(
+            group by (instance) (up{job="node"}) unless herd:down unless herd:reported,
             "message", "has stopped reporting", "", ""
           )
         labels: { kind: report, cause: reports, service: "\(node.name)" }
       - record: herd:symptom
         expr: |
+          label_replace(
+            group by (instance, service) (label_replace(herd:oversized{job!="node"}, "service", "$1", "job", "(.*)")),
+            "message", "$1 has more metrics than `sample_limit` allows, so none of them is stored", "service", "(.*)"
+          )
+        labels: { kind: scrape, cause: scrapes }
+      - record: herd:symptom
+        expr: |
           group by (instance, service, message) (herd_healthy{job="node"} == 0)
-            * on (instance, service) group_left (cause) herd:member
+            * on (instance, service) group_left (cause) herd:monitored
         labels: { kind: service }
       # A missing member hides the failures of its clients, so it must have a message of its own.
       - record: herd:symptom
@@ -121,11 +172,19 @@ groups:
             "message", "$1 is not monitored, because a deployment is incomplete", "service", "(.*)"
           )
         labels: { kind: service }
+      - record: herd:symptom
+        expr: |
+          label_replace(
+            group by (instance, service) (herd:version) and on (service) herd:mixed <= time() - \(120 * period),
+            "message", "$1 has run different versions for over \(2 * period) minutes; complete or roll back its deployment",
+            "service", "(.*)"
+          )
+        labels: { kind: version, cause: versions }
 
       - record: herd:check
         expr: |
           group by (instance, service, check, subject, message) (
-            herd_check_failed{job="node"} and on (instance, service) herd:member or herd_check_failed{job="node", service=""}
+            herd_check_failed{job="node"} and on (instance, service) herd:monitored or herd_check_failed{job="node", service=""}
           )
       - record: herd:symptom
         expr: label_replace(herd:check{check=~"space|mount|raid", subject!=""}, "cause", "disks of $1", "instance", "(.*)")
@@ -138,7 +197,7 @@ groups:
       - record: herd:symptom
         expr: |
           label_replace(
-            herd:check{subject=""} * on (instance, service) group_left (cause) herd:member,
+            herd:check{subject=""} * on (instance, service) group_left (cause) herd:monitored,
             "cause", "checks of $1", "cause", "(.*)"
           )
         labels: { kind: check }
@@ -146,10 +205,13 @@ groups:
       - record: herd:symptom
         expr: label_replace(herd:check{check="isolation", service=""}, "service", "$1", "subject", "(.*)")
         labels: { kind: check, cause: isolation }
+      - record: herd:symptom
+        expr: herd:check{check="firewall", service=""}
+        labels: { kind: check, cause: firewall }
       # Its subject is a peer. One that is down has a message of its own.
       - record: herd:symptom
         expr: |
-          herd:check{check="encryption", service=""}
+          herd:check{check=~"encryption|mtu", service=""}
             unless on (subject) label_replace(herd:down or ALERTS{alertname="Outage", scope="host"}, "subject", "$1", "instance", "(.*)")
         labels: { kind: check, cause: encryption }
 
@@ -173,19 +235,47 @@ groups:
               or herd:known{kind!~"host|report"} and on (instance) herd:symptom{kind="report"}
               or herd:known{kind=~"check|route"} and on (instance, service) ALERTS{alertname="Outage", scope="member"}
           )
-      # A failure outlasts a short gap.
-      - record: herd:ongoing
-        expr: (herd:observed or on (id) herd:failure > time() - \(gap_seconds)) unless on (id) herd:undecided
-      # It also waits for the others with its cause, because Alertmanager would repeat those if it were resolved alone.
-      # What was drained or stopped on request is given up after an hour.
-      - record: herd:failure
+      # A symptom has just ended, and neither an outage nor a command explains it.
+      - record: herd:pause
         expr: |
-          herd:ongoing or on (id) (
-            herd:firing > time() - \(recovery_seconds) and on (cause) herd:ongoing
+          group by (id) (
+            herd:observed offset \(period)s unless on (id) (herd:observed or herd:undecided or herd:hidden)
+              unless on (instance) max_over_time(herd_deploying{job="node"}[\(4 * period)s])
+              unless on (instance) (herd:drained == 1 or herd:down)
+              unless on (instance, service) herd:stopped
+          )
+      - record: herd:recurring
+        expr: count_over_time(herd:pause[\(60 * period)s]) >= 3
+      # A failure outlasts a short gap, and a long one if it keeps recurring.
+      - record: herd:ongoing
+        expr: |
+          (
+            herd:observed or on (id) (
+              herd:failure > time() - \(gap_seconds) or herd:failure > time() - \(20 * period) and on (id) herd:recurring
+            )
+          ) unless on (id) herd:undecided
+      # It also waits for the others with its cause, because Alertmanager would repeat those if it were resolved alone.
+      # What was drained or stopped on request is given up after an hour. The value is the present time.
+      - record: herd:unresolved
+        expr: |
+          time() * group by (id) (
+            herd:ongoing
+              or herd:firing > time() - \(recovery_seconds) and on (cause) herd:ongoing
               or herd:firing > time() - 3600 and on (id) herd:undecided
               or herd:firing and on (id) herd:undecided unless on (instance) herd:drained == 1
                 unless on (instance, service) herd:stopped
           )
+      # Several servers scrape that series from all of them, and so resolve a failure in the same evaluation. Otherwise
+      # one would fire it again after the other's resolution.
+      - record: herd:failure
+        expr: |
+          herd:ongoing or on (id) herd:firing and on (id) (
+            herd:unresolved or max_over_time(herd:peer_unresolved[\(5 * period)s]) > time() - \(3 * period)
+          )
+      - record: herd:hidden
+        expr: |
+          group by (id) (herd:failure{kind=~"service|check"} and on (service) ALERTS{alertname="Outage", scope="remainder"})
+        labels: { rule: remainder }
       # The services whose effects belong to a cause, apart from their clients.
       - record: herd:affected
         expr: |
@@ -197,14 +287,17 @@ groups:
       # The value is the time at which the failure began.
       - record: herd:since
         expr: (herd:since and on (id) herd:failure) or on (id) time() * group by (id, cause) (herd:failure)
+      # Only these can start to fire. One that has fired is never hidden, so its resolution is always sent.
+      - record: herd:candidate
+        expr: herd:since and on (id) herd:failure > time() - \(gap_seconds) unless on (id) (herd:hidden or herd:firing)
 
       # The first failure with a cause waits for an outage that explains it, and then fires together with the later ones.
       # Alertmanager's `group_wait` cannot do that, because it does not apply for 15 minutes after a resolution.
       - alert: Failure
         expr: |
           group without (message) (herd:failure) and on (id) (
-            herd:firing or herd:since <= time() - \(outage_seconds)
-              and on (cause) (herd:since <= time() - \(failure_seconds) unless on (id) herd:firing)
+            herd:firing or herd:candidate <= time() - \(outage_seconds)
+              and on (cause) herd:candidate <= time() - \(failure_seconds)
           )
         # All alerts with one cause have the same annotations.
         annotations:
@@ -230,6 +323,7 @@ groups:
                 {{- else if eq $i 3 }}; and more{{ end }}
               {{- end }}
             {{- end }}
+            {{- if printf "herd:recurring and on (id) %s" $failures | query }}, repeatedly{{ end }}
             {{- $affected := printf "herd:affected{cause=%q}" $labels.cause }}
             {{- $clients := printf `group by (client) (herd:cut_off and on (service) %s)` $affected }}
             {{- $clients = printf `label_replace(%s, "service", "$1", "client", "(.*)")` $clients }}
@@ -257,8 +351,26 @@ groups:
 
       # --- The monitoring itself ---
 
+      - record: herd:clock
+        expr: vector(time())
+      # An error in the rules occurs on all servers.
+      - record: herd:rule_errors
+        expr: |
+          min(
+            max by (instance) (
+              increase(prometheus_rule_evaluation_failures_total{job="prometheus", rule_group=~".*;herd(-cluster)?"}[\(4 * period)s])
+            )
+          ) > 0
+      # Prometheus keeps the state of an alert in memory, so this one also fires if it can store nothing.
+      - alert: MonitoringFailure
+        expr: group(absent(herd:clock > time() - \(3 * period)) or herd:rule_errors)
+        for: \(5 * period)s
+        annotations:
+          summary: Prometheus cannot store its samples or evaluate its rules, so the alerts are unreliable; its disk may be full
+          next: herdc logs \(group_name)-prometheus\(options)
+      # A query returns samples of up to five minutes ago, so only their times show that they are still being stored.
       - alert: Heartbeat
-        expr: vector(1)
+        expr: group(herd:reported > time() - \(3 * period)) unless herd:rule_errors
       - alert: Test
         expr: topk by (instance) (1, group by (instance, request) (herd_test{job="node"}))
         annotations:

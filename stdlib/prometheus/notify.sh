@@ -2,6 +2,7 @@
 # The `command` of std.prometheus.alerts; docs/reference/alerts.md describes the protocol.
 #
 #   alertmanager-notify CLUSTER silence SECONDS COMMENT SUBJECT...
+#   alertmanager-notify CLUSTER end-silences
 #   alertmanager-notify CLUSTER post ID TEXT
 #   alertmanager-notify CLUSTER await-test SECONDS
 #
@@ -13,10 +14,29 @@ readonly api=http://127.0.0.1:9093/api/v2
 
 request() { curl --silent --show-error --fail --max-time 10 --header @/tmp/login "$@"; }
 
+# Ends the silences of all commands.
+end_silences() {
+  local ids id
+  ids=$(own_silences)
+  for id in $ids; do
+    # Another server may have ended it in the meantime.
+    request --request DELETE "$api/silence/$id" || [[ $(own_silences) != *"$id"* ]]
+  done
+}
+
+own_silences() {
+  request "$api/silences" | jq --raw-output '.[] | select(.createdBy == "herdc" and .status.state != "expired").id'
+}
+
 # Alertmanager does not send the resolution of a silenced alert, so the silence leaves out those that are being sent.
-# An earlier silence with the same comment is replaced.
+# An earlier silence with the same comment is replaced. No silence may hide why a route has long been without a server.
 silence() { # SECONDS COMMENT SUBJECT...
-  local reported silences
+  local dead_routes reported silences
+  dead_routes=$(request "$api/alerts?filter=alertname%3DOutage&filter=scope%3Droute" | jq length)
+  if ((dead_routes > 0)); then
+    end_silences
+    return
+  fi
   reported=$(request "$api/alerts?silenced=false&inhibited=false&filter=alertname%3DFailure")
   silences=$(request "$api/silences")
   jq --slurp --argjson seconds "$1" --arg comment "$2" '
@@ -80,7 +100,8 @@ await_test() { # SECONDS
 readonly cluster=${1-}
 case ${2-} in
   silence) silence "${@:3}" ;;
+  end-silences) end_silences ;;
   post) post "${@:3}" ;;
   await-test) await_test "${@:3}" ;;
-  *) echo "expected a cluster, and silence, post or await-test" >&2 && exit 2 ;;
+  *) echo "expected a cluster, and silence, end-silences, post or await-test" >&2 && exit 2 ;;
 esac

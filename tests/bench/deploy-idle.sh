@@ -42,10 +42,12 @@ group alerts from std.prometheus.alerts {
   on      = servers
   webhook = alerts-url
 
+  allow HERD4110 because "the alerts must work while Docker does not"
   allow HERD6552 because "the benchmark has one host"
 }
 END
 store_secret alerts-login <<<"$secret_marker"
+store_secret alerts-node-login <<<"node-$secret_marker"
 use_cached_images
 
 misses=()

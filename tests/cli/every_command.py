@@ -152,7 +152,8 @@ class Commands(Remote):
         self.assertIn("the cluster has no alerts", self.run_command("alerts", "test", code=2).err)
         with open(self.directory / "cluster.herd", "a") as source:
             source.write('secret url { file = "/etc/url" }\n'
-                         'group alerts from std.prometheus.alerts { on = "ops1", webhook = url, heartbeat = url }\n')
+                         'group alerts from std.prometheus.alerts { on = "ops1", webhook = url, heartbeat = url\n'
+                         '  allow HERD4110 because "a test" }\n')
         self.run_command("alerts", "test")
         self.assertEqual([call["host"] for call in self.calls("test_alerts")], ["ops1"])
 

@@ -79,7 +79,7 @@ class Isolation(Case):
             "etcd": "", "cache": "", "cache-backup": "", "db": "etcd:2379", "db-backup": "db:8432",
             "db-first-backup": "db:8432", "db-backup-fallback": "db:8432", "migrate": "db:5432",
             "web": "cache:6379 db:5432",
-            "edge": "db:5432 db:8008 web.surge:61000-65535 web:8000", "alerts-alertmanager": "",
+            "edge": "db:5432 db:8008 web.surge:61000-65535 web:8000",
             "alerts-prometheus": "alerts-alertmanager:9093 alerts-node:9100 db:8008 etcd:2381",
         }
         self.assertEqual({name: self.ports(name) for name in expected}, expected)

@@ -1,9 +1,10 @@
 """Tests the parts of daily operation that need no real host. The scenario deploy-operations runs the commands."""
 import json
+import re
 import shutil
 
 from deploy import History, Remote
-from herdc import Case, main
+from herdc import ROOT, Case, main
 
 
 class CommandLine(Case):
@@ -49,6 +50,50 @@ class Hosts(Case):
         steps, findings = self.plan(('1..3]"', '1..3]", retired = ["ops3"]'))
         self.assertEqual(findings, [])
         self.assertIn(("ops3", "remove"), steps)
+
+
+class Alerts(Remote):
+    def setUp(self):
+        super().setUp()
+        self.source(more='secret key for name in ["url", "api", "node"] { file = "/etc/\\(name)" }\n'
+                         'group alerts from std.prometheus.alerts {\n'
+                         '  on = "ops1", webhook = key["url"], heartbeat = key["url"]\n'
+                         '  password = key["api"], node_password = key["node"]\n'
+                         '  allow HERD4110 because "a test"\n}\n')
+        self.lock()
+
+    def requests(self):
+        return [call["arguments"][4] for call in self.calls("notify")]
+
+    def test_a_silence_ends_with_a_command_that_fails(self):
+        self.answer("update", status=1)
+        self.deploy("--only", "site", code=1)
+        self.assertEqual(self.requests(), ["silence", "end-silences"])
+        self.answer("update")
+        self.deploy("--only", "site")
+        self.assertEqual(self.requests(), ["silence", "silence"])
+
+    def test_a_silence_ends_if_the_result_is_unhealthy(self):
+        self.answer("probe", {"kind": "check", "resource": "site", "name": "queue", "failed": True, "summary": "stuck"})
+        self.deploy("--only", "site", code=1)
+        self.assertEqual(self.requests(), ["silence", "end-silences"])
+
+    def test_a_new_host_that_the_alerts_would_not_know_is_a_warning(self):
+        warning = "ops1 is not monitored until you also deploy alerts-node and alerts-prometheus"
+        self.assertNotIn(warning, self.deploy("--only", "site", "--dry-run").err)
+        self.answer("identify", {"kind": "host", "is_new": True}, status=0)
+        self.assertIn(warning, self.deploy("--only", "site", "--dry-run").err)
+
+    def test_the_exporter_cannot_have_the_password_of_the_api(self):
+        self.replace('key["node"]', 'key["api"]')
+        self.assertIn("`node_password` must differ", self.run_command("check", code=1).err)
+
+    def test_the_library_suppresses_no_security_check(self):
+        self.replace('allow HERD4110 because "a test"', "")
+        self.assertIn("the alerts need the host's network", self.run_command("check", code=1).err)
+        codes = {code for path in ROOT.glob("stdlib/*/*.herd")
+                 for code in re.findall(r"^[^#\n]*\ballow (HERD\d+)", path.read_text(), re.MULTILINE)}
+        self.assertEqual(codes, {"HERD4101"})  # a single host
 
 
 class DnsNames(Remote):

@@ -1,17 +1,19 @@
 #!/usr/bin/python3
 """Receives the messages of Alertmanager over HTTP on port 8025 and over SMTP on port 2525.
 
-Usage: alert_receiver.py ADDRESS DIRECTORY
+Usage: alert_receiver.py ADDRESS DIRECTORY [--dns]
 
 Appends each message as one line of JSON to DIRECTORY/NAME, where NAME is the path of the URL, or `email`. A path that
-starts with /gone is answered with status 404.
+starts with /gone is answered with status 404. With --dns, it is also a DNS server that resolves every name to ADDRESS.
 """
 import base64
 import email
 import email.policy
 import http.server
 import json
+import socket
 import socketserver
+import struct
 import sys
 import threading
 from pathlib import Path
@@ -54,5 +56,19 @@ class Mail(socketserver.StreamRequestHandler):
                 reply = b"221 bye"
 
 
+class Names(socketserver.BaseRequestHandler):
+    """Source: RFC 1035, section 4.1."""
+
+    def handle(self):
+        query, server = self.request
+        question = query[12:query.index(0, 12) + 5]
+        is_address = question.endswith(b"\0\1\0\1")
+        answer = struct.pack("!HHHIH", 0xC00C, 1, 1, 0, 4) + socket.inet_aton(ADDRESS) if is_address else b""
+        server.sendto(query[:2] + struct.pack("!5H", 0x8180, 1, is_address, 0, 0) + question + answer,
+                      self.client_address)
+
+
+if "--dns" in sys.argv:
+    threading.Thread(target=socketserver.UDPServer((ADDRESS, 53), Names).serve_forever, daemon=True).start()
 threading.Thread(target=socketserver.ThreadingTCPServer((ADDRESS, 2525), Mail).serve_forever, daemon=True).start()
 http.server.ThreadingHTTPServer((ADDRESS, 8025), Webhook).serve_forever()

@@ -23,6 +23,8 @@ herdc_integration_test(marathon SET extended)
 herdc_integration_test(own_scripts SET sweep)
 herdc_integration_test(scripts SET sweep)
 
+herdc_test(integration/alert_messages SET integration NEEDS herdc
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/alerts/messages.py)
 herdc_integration_test(ansible SET integration SMOKE)
 herdc_integration_test(ansible_apps SET integration)
 herdc_test(integration/ansible_guard SET extended COMMAND Python3::Interpreter

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs the rules of the alerts in promtool: the generated tests of each example that has alerts, and timelines of
-failures. For those, further rules apply the generated inhibitions as Alertmanager would, and count the messages.
-light/alerts and scenarios/deploy-alerts run Alertmanager itself. Exits with status 77 without promtool.
+failures. For those, further rules count the messages that Alertmanager would send.
+alerts/messages.py, light/alerts and scenarios/deploy-alerts run it. Exits with status 77 without promtool.
 """
 import json
 import os
@@ -48,21 +48,14 @@ class Project:
         self.losses = json.loads(survival)["clusters"][0]["losses"]
         self.tests = next(directory.glob("generated/*/alerts/tests.yml"))
         self.rule_files = [self.tests.parent / path for path in load(self.tests)["rule_files"]]
-        self.inhibitions = load(next(directory.glob("generated/*/core/**/alertmanager.yml")))["inhibit_rules"]
         self.members = [
             (host, rule["labels"]["service"]) for rule in load(self.rule_files[0])["groups"][0]["rules"]
             if rule["record"] == "herd:member" for host in re.search(r'instance=~"(.*)"', rule["expr"])[1].split("|")]
 
     def message_rules(self):
         """Returns rules for which `test:message` exists once for each message about a new cause."""
-        def firing(matchers):
-            return 'ALERTS{alertstate="firing", ' + ", ".join(matchers) + "}"
-
-        failures = firing(['alertname="Failure"'])
-        inhibited = [f"{firing(rule['target_matchers'])} and on ({', '.join(rule.get('equal', []))}) "
-                     f"{firing(rule['source_matchers'])}" for rule in self.inhibitions]
         rules = {
-            "test:sent": f"group by (cause) ({failures} unless ({' or '.join(inhibited)}))",
+            "test:sent": 'group by (cause) (ALERTS{alertstate="firing", alertname="Failure"})',
             "test:message": f"test:sent unless test:sent offset {INTERVAL}s",
         }
         return {"groups": [{"name": "test", "rules": [{"record": name, "expr": rules[name]} for name in rules]}]}
@@ -71,18 +64,18 @@ class Project:
 class Timeline:
     """The metrics of a healthy cluster, to which a test adds failures. Each lasts for a range of intervals."""
 
-    def __init__(self, project):
-        self.project, self.series, self.outages = project, {}, []
+    def __init__(self, project, end=END):
+        self.project, self.end, self.series, self.outages = project, end, {}, []
         for host, service in project.members:
-            self.put(host, "up", range(END))
-            self.put(host, "node_time_seconds", range(END))
-            self.put(host, "herd_report_time_seconds", range(END))
-            self.put(host, "herd_host_drained", range(END), 0)
-            self.put(host, "herd_healthy", range(END), service=service)
+            self.put(host, "up", range(self.end))
+            self.put(host, "node_time_seconds", range(self.end))
+            self.put(host, "herd_report_time_seconds", range(self.end))
+            self.put(host, "herd_host_drained", range(self.end), 0)
+            self.put(host, "herd_healthy", range(self.end), service=service)
 
     def put(self, host, name, times, value=1, **labels):
         key = selector(name, {"job": "node", "instance": host, **labels})
-        values = self.series.setdefault((host, key), [None] * END)
+        values = self.series.setdefault((host, key), [None] * self.end)
         values[times.start:times.stop] = [value] * len(times)
         return self
 
@@ -126,7 +119,7 @@ class Timeline:
     def assert_messages(self, *causes, still_firing=()):
         """Asserts that each cause has had one message, and that the others have been resolved."""
         def one_each(expression, names):
-            return {"expr": expression, "eval_time": f"{(END - 1) * INTERVAL}s",
+            return {"expr": expression, "eval_time": f"{(self.end - 1) * INTERVAL}s",
                     "exp_samples": [{"labels": selector("", {"cause": name}), "value": 1} for name in names]}
 
         self.check(promql_expr_test=[one_each("sum_over_time(test:message[1d])", [*causes, *still_firing]),
@@ -135,16 +128,23 @@ class Timeline:
     def assert_alert(self, labels, **annotations):
         """Asserts the only failure that is firing in the end."""
         key = "/".join(labels.get(name, "") for name in ["instance", "service", "route", "kind", "check", "subject"])
-        self.check(alert_rule_test=[{"alertname": "Failure", "eval_time": f"{(END - 1) * INTERVAL}s", "exp_alerts": [
-            {"exp_labels": {"id": key, **labels}, "exp_annotations": annotations}]}])
+        alert = {"exp_labels": {"id": key, **labels}, "exp_annotations": annotations}
+        self.check(alert_rule_test=[{"alertname": "Failure", "eval_time": f"{(self.end - 1) * INTERVAL}s",
+                                     "exp_alerts": [alert]}])
+
+    def assert_fires(self, matchers, expected):
+        """Asserts whether such an alert is firing, for each time in the dictionary `expected`."""
+        self.check(promql_expr_test=[
+            {"expr": f'group(ALERTS{{alertstate="firing", {matchers}}})', "eval_time": f"{time * INTERVAL}s",
+             "exp_samples": [{"labels": "{}", "value": 1}] if fires else []} for time, fires in expected.items()])
 
 
 # The effects of a cause can be seen before it, and take some time to recover after it.
 CAUSE, EFFECT, LASTING = range(6, 22), range(3, 29), range(3, END)
 
 
-def line_of(text):
-    lines = (ROOT / "examples/database/cluster.herd").read_text().splitlines()
+def line_of(text, project="examples/database"):
+    lines = (ROOT / project / "cluster.herd").read_text().splitlines()
     return f"cluster.herd:{next(number for number, line in enumerate(lines, 1) if text in line)}"
 
 
@@ -234,14 +234,88 @@ class Alerts(unittest.TestCase):
         self.shop.put("ops100", "herd_healthy", CAUSE, None, service="cache").assert_messages("service cache")
 
     def test_a_service_that_is_rarely_healthy_has_a_message(self):
-        for start in range(3, 33, 5):
+        for start in range(3, 23, 5):
             self.shop.fail("cache", range(start, start + 4))
         self.shop.assert_messages("service cache")
+
+    def test_a_failure_that_keeps_pausing_has_one_message_and_one_resolution(self):
+        for length in 3, 7:
+            timeline = Timeline(self.projects["alerts"], 100)
+            for start in range(3, 65, 2 * length):
+                timeline.fail("pinned", range(start, start + length))
+            with self.subTest(length):
+                timeline.assert_messages("service pinned")
+
+    def test_frequent_deployments_are_no_recurring_failure(self):
+        for start in range(3, 45, 6):
+            self.demo.fail("pinned", range(start, start + 3)).put("ops5", "herd_deploying", range(start, start + 2))
+        self.demo.assert_messages()
+
+    def test_a_reported_failure_is_resolved_during_an_outage_that_would_hide_it(self):
+        self.demo.fail("pinned", range(3, 30)).fail("store", range(20, END))
+        self.demo.assert_fires('alertname="Failure", service="pinned"', {19: True, 28: True, 34: False})
+
+    def test_a_failure_is_resolved_only_after_the_other_server_has_seen_its_end(self):
+        self.demo.fail("pinned", range(3, 20))
+        for time in range(3, 26):
+            self.demo.put("ops1", "herd:peer_unresolved", range(time, time + 1), time * INTERVAL,
+                          id="ops5/pinned//service//")
+        self.demo.assert_fires('alertname="Failure"', {27: True, 28: False})
+
+    def test_a_route_without_a_server_ends_the_silences_for_some_time(self):
+        self.demo.fail_check("edge", "route", LASTING, subject="old.example.com")  # in maintenance
+        self.demo.assert_fires('scope="route"', {20: False})
+        self.demo.fail_check("edge", "route", LASTING, subject="www.example.com")
+        self.demo.assert_fires('scope="route"', {12: False, 15: True, 36: True, 42: False})
+
+    def test_so_does_a_proxy_that_is_unavailable(self):
+        self.demo.fail("edge", LASTING).assert_fires('scope="route"', {12: False, 15: True})
+
+    def test_a_deployed_service_that_the_rules_do_not_know_has_a_message(self):
+        self.demo.put("ops2", "herd_healthy", LASTING, 0, service="new", message="new is absent").assert_messages()
+        self.demo.put("ops2", "herd_version", LASTING, service="new")
+        self.demo.assert_alert(
+            {"instance": "ops2", "service": "new", "kind": "service", "cause": "new services of ops2"},
+            summary="new is absent (on ops2)", source="", next="herdc status --limit ops2")
+
+    def test_different_versions_have_a_message_after_an_hour(self):
+        timeline = Timeline(self.projects["alerts"], 140)
+        for host, service, version in ("ops3", "web", 1), ("ops4", "web", 2), ("ops1", "edge", 3), ("ops2", "edge", 3):
+            timeline.put(host, "herd_version", range(140), version, service=service)
+        timeline.check(promql_expr_test=[
+            {"expr": 'group by (service, kind) (ALERTS{alertname="Failure"})', "eval_time": f"{time * INTERVAL}s",
+             "exp_samples": samples}
+            for time, samples in ((120, []), (139, [{"labels": '{service="web", kind="version"}', "value": 1}]))])
+
+    def test_a_hanging_job_has_a_message_that_names_its_timeout(self):
+        script = (ROOT / "compiler/runtime/job/outcomes.sh").read_text()
+        message = run("bash", "-c", "hours=25 service=nightly\n" + "\n".join(
+            re.findall(r'^ +message\+?=".*', script, re.MULTILINE)) + '\nprintf %s "$service: $message"')
+        self.assertIn("`timeout`", message)
+        self.demo.fail_check("nightly", "duration", LASTING, message=message)
+        self.demo.assert_alert(
+            {"instance": "ops1", "service": "nightly", "kind": "check", "check": "duration",
+             "cause": "checks of service nightly"},
+            summary=f"{message} (on ops1)", source=line_of("job nightly", "tests/integration/alerts"),
+            next="herdc status --limit ops1")
+
+    def test_the_heartbeat_needs_a_report_that_is_not_old(self):
+        for host in {host for host, _ in self.demo.project.members}:
+            self.demo.put(host, "node_time_seconds", range(20, END), 1000)
+        self.demo.assert_fires('alertname="Heartbeat"', {19: True, 21: False})
+
+    def test_an_error_in_the_rules_stops_the_heartbeat_and_has_a_message(self):
+        for time in range(END):
+            self.demo.put("ops1", "prometheus_rule_evaluation_failures_total", range(time, time + 1), max(time - 10, 0),
+                          job="prometheus", rule_group="/etc/prometheus/herd-alerts.yml;herd")
+        self.demo.assert_fires('alertname="Heartbeat"', {9: True, 12: False})
+        self.demo.assert_fires('alertname="MonitoringFailure"', {9: False, 18: True})
 
     def test_each_check_of_a_host_has_a_message(self):
         self.shop.fail_check("", "isolation", CAUSE, ["ops110"], "web")
         self.shop.fail_check("", "raid", CAUSE, ["ops120"], "arrays")
-        self.shop.assert_messages("isolation", "disks of ops120")
+        self.shop.fail_check("", "firewall", CAUSE, ["ops100"]).fail_check("", "mtu", CAUSE, ["ops100"], "ops110")
+        self.shop.assert_messages("isolation", "disks of ops120", "firewall", "encryption")
 
     def test_a_missing_handshake_has_a_message(self):
         self.shop.fail_check("", "encryption", CAUSE, ["ops100"], "ops120")

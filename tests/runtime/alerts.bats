@@ -39,6 +39,13 @@ END
     "$metric"'="j is overdue, because its timer does not work"} 0'
 }
 
+@test "the message of a service that is not healthy names the memory limit" {
+  check_metric '"kind":"service","resource":"a","health":"exited"}
+{"kind":"check","resource":"a","name":"memory","failed":true,"summary":"limit of 32MiB"' \
+    'herd_check_failed{service="a",check="memory",subject="",message="a: limit of 32MiB"} 1
+herd_healthy{service="a",message="a has exited; limit of 32MiB"} 0'
+}
+
 @test "a degraded array is a failed check of the host" {
   grep -q '"the RAID array ' "$repository/compiler/runtime/deploy/reinstall.sh"
   check_metric '"kind":"os","resource":"ops1","drift":["the RAID array md0 is degraded"]' \
@@ -59,6 +66,7 @@ END
   grep -qx "ExecStart=.*/tree/shop/machines/ops/report.sh" "$units/herd-shop.report.service"
   grep -qx "OnUnitInactiveSec=30" "$units/herd-shop.report.timer"
   assert_called 'systemctl restart herd-shop.report.timer'
+  assert_file "$HERD_ROOT/etc/tmpfiles.d/herd-shop.conf" "d $HERD_ROOT/run/herd-reports/shop 0755 root root"
   run_bash prepare/report_timer "$code" 30
   assert_equal "$stdout" 0
 
@@ -69,6 +77,7 @@ END
   run_bash prepare/report_timer "$code" ''
   assert_called 'systemctl disable --quiet --now herd-shop.report.timer'
   refute_file "$units/herd-shop.report.service"
+  refute_file "$HERD_ROOT/etc/tmpfiles.d/herd-shop.conf"
 }
 
 @test "the notifier runs only in a running container of this deployment" {
@@ -118,6 +127,36 @@ start_reporting() {
   done
   assert_equal "$counts" 1123
   grep -q '^herd_healthy.* 0$' "$metrics"
+}
+
+# version_of FILE=DIGIT...: prints the version of `web` in a release whose files have such checksums.
+version_of() {
+  local entry lines=()
+  for entry in "$@"; do
+    lines+=("$(printf "${entry#*=}%.0s" {1..64})  ${entry%=*}")
+  done
+  write_file "$RELEASES/services/web/SHA256SUMS" "${lines[@]}"
+  report
+  sed -n 's/^herd_version{service="web"} //p' "$HERD_ROOT/run/herd-reports/shop/report.prom"
+}
+
+@test "the version of a service depends only on the files that all of its hosts share" {
+  local first
+  start_reporting
+  first=$(version_of core/web.sh=1 core/web/etc/a=f)
+  [[ $first =~ ^[0-9]+$ ]]
+  assert_equal "$(version_of core/web.sh=1 core/web/etc/a=f core/web.hosts/ops1/a=2 core/web-2.sh=3)" "$first"
+  [[ $(version_of core/web.sh=2 core/web/etc/a=f) != "$first" ]]
+  [[ $(version_of core/web.sh=1 core/web/etc/a=e) != "$first" ]]
+}
+
+@test "a report tells whether a command has locked the host" {
+  local metrics=$HERD_ROOT/run/herd-reports/shop/report.prom
+  start_reporting
+  grep -qx 'herd_deploying 1' "$metrics"
+  rm "$LOCK"
+  report
+  assert_equal "$(grep -c herd_deploying "$metrics")" 0
 }
 
 check_change() { # CODE PROBES

@@ -180,3 +180,34 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   assert_report check web '"name":"queue","failed":true,"summary":"stalled"'
   assert_report_has check '' '"name":"space","subject":"/docker","failed":true'
 }
+
+# log_kill SERVICE LIMIT_IN_KIB|host: appends what Linux 6 logs when it kills a process of the container.
+log_kill() {
+  local cgroup constraint=CONSTRAINT_NONE,nodemask='(null)',cpuset=/,mems_allowed=0,global_oom
+  cgroup=/system.slice/docker-$(docker fake get "$1" id).scope
+  if [[ $2 != host ]]; then
+    echo "memory: usage $2kB, limit $2kB, failcnt 20"
+    constraint=CONSTRAINT_MEMCG,nodemask='(null)',cpuset=/,mems_allowed=0,oom_memcg=$cgroup
+  fi
+  echo "oom-kill:constraint=$constraint,task_memcg=$cgroup,task=tail,pid=7,uid=0"
+} >>"$FAKE/kernel.log"
+
+@test "kills for lack of memory are a failed check, until the limit is raised" {
+  local killed='"name":"memory","failed":true,"summary":"the kernel has killed'
+  docker fake set web memory=33554432
+  docker fake set db memory=67108864
+  log_kill web 32768
+  log_kill db 32768
+  log_kill api host
+  log_kill web 32768
+  probe --checks "${ALL[@]}"
+  assert_report_has check web "$killed 2 of its processes in the last hour, at its memory limit of 32MiB"
+  assert_report_has check api "$killed 1 of its processes in the last hour, because the host ran out of memory"
+  refute_output '"resource":"db","is_forecast"'
+
+  mkdir -p "$HERD_ROOT/run/systemd/journal"
+  mv "$FAKE/kernel.log" "$FAKE/journal"
+  stub journalctl 'cat "$FAKE/journal"'
+  probe --checks "${ALL[@]}"
+  assert_report_has check web "$killed 2 of"
+}

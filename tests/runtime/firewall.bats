@@ -110,3 +110,25 @@ END
   assert_file "$names/on-host" $'10.0.0.2 ops2\n'"$marker"$'\n127.0.0.1 localhost'
   assert_file "$names/bridged" '10.0.0.2 ops2'
 }
+
+@test "lost rules are restored, also by the watcher, and that is reported for an hour" {
+  local before marker=$HERD_ROOT/run/herd/firewall.restored
+  as_shop 'with_network_lock set_rules shop.db "$(restrict_host_port "-p tcp --dport 5432" 10.1.0.0/16)"'
+  before=$(loaded_rules iptables)
+  as_shop 'restore_firewall; check_firewall'
+  assert_equal "$status $output" '0 '
+
+  : >"$FAKE/iptables"
+  write_file "$HERD_ROOT/proc/self/mountinfo" '1 1 0:1 / / rw - ext4 none rw'
+  run_bash group/watcher 'may_call_docker() { ((SECONDS > 4)); }; SECONDS=0; load_project; watch_mounts unit'
+  assert_equal "$(loaded_rules iptables)" "$before"
+  as_shop check_firewall
+  assert_output 'check firewall failed: ' 'and have been restored'
+  touch --date='61 minutes ago' "$marker"
+  as_shop check_firewall
+  assert_equal "$output" ''
+
+  write_file "$rules/load" 'exit 1'
+  as_shop 'restore_firewall 2>/dev/null; check_firewall'
+  assert_output 'and cannot be restored'
+}

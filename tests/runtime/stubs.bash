@@ -23,6 +23,7 @@ is_in_fake_list() {
 
 chown() { log_call chown "$@"; }
 df() { log_call df "$@" && echo 10 90 10 90; }
+dmesg() { sed 's/^/[  900.000000] /' "$FAKE/kernel.log"; }
 service() { log_call service "$@"; }
 ss() { log_call ss "$@"; }
 sync() { log_call sync "$@"; }

@@ -110,7 +110,9 @@ class DeploymentBuilder {
       result_.encryption = {.port = *tunnel.port(), .key_generation = *tunnel.key_generation()};
     }
     if (const auto alerts = topology::evaluator_of(model_).alerts()) {
-      result_.alerts = {.notifier = model_[*alerts.notifier()].name,
+      result_.alerts = {.evaluator = topology::evaluator_of(model_)->name,
+                        .exporter = model_[*alerts.exporter()].name,
+                        .notifier = model_[*alerts.notifier()].name,
                         .command = alerts.command().to_vector(),
                         .interval_seconds = alerts.interval()->milliseconds / 1000,
                         .posts_deployments = alerts.posts_deployments().is_true()};

@@ -173,6 +173,7 @@ struct Deployment {
 
   /// The way in which commands set silences and send messages. See docs/reference/alerts.md.
   struct Alerts {
+    std::string evaluator, exporter;   ///< the services that have the rules, and that publish the reports
     std::string notifier;              ///< the service in whose containers `command` runs
     std::vector<std::string> command;  ///< a program and its first arguments
     std::int64_t interval_seconds;     ///< between the reports of a host

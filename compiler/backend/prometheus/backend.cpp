@@ -15,26 +15,6 @@ constexpr std::size_t tested_failures = 2;
 // The files of `config` in stdlib/prometheus/prometheus.herd.
 constexpr std::string_view common_rules = "/etc/prometheus/herd-alerts.yml";
 constexpr std::string_view cluster_rules = "/etc/prometheus/herd-cluster.yml";
-constexpr std::string_view notifier_config = "/etc/alertmanager/alertmanager.yml";
-
-Document to_document(model::AnyView value, DiagnosticSink& sink) {
-  const auto span = value.span();
-  if (const auto flag = value.as<bool>(); flag.exists()) return Document::boolean(*flag, span);
-  if (const auto number = value.as<std::int64_t>()) return Document::integer(*number, span);
-  if (const auto number = value.as<Decimal>()) return Document::number(*number, span);
-  if (const auto text = value.as_string()) return Document::string(*text, span);
-
-  auto result = value.as_list() ? Document::array(span) : Document::object(span);
-  for (const auto item : value.as_list()) result.add(to_document(item, sink));
-  for (const auto& [key, member] : value.as_map()) {
-    if (member) result.put(key, to_document(member, sink));
-  }
-  if (!value.as_list() && !value.as_map()) {
-    sink.report(catalog::invalid_alerts, span, "a setting of the notifier is a size or a duration")
-        .with_hint("write it as a string, such as \"5m\"");
-  }
-  return result;
-}
 
 class Emitter {
  public:
@@ -46,8 +26,6 @@ class Emitter {
       for (const auto id : model_.of_kind(kind)) add_report_script(model_[id]);
     }
 
-    const auto& notifier = model_[*cluster_.alerts().notifier()];
-    replace(notifier, notifier_config, notifier_settings());
     replace(cluster_.evaluator, cluster_rules, describe_cluster(cluster_));
     add_tests();
   }
@@ -73,14 +51,6 @@ class Emitter {
                   fmt::format("the `config` of `{}` lacks {}", service.name, file))
           .with_hint("declare the alerts with `std.prometheus.alerts`");
     }
-  }
-
-  Document notifier_settings() {
-    auto settings = to_document(model::AnyView(cluster_.alerts().notifier_settings()), sink_);
-    auto rules = Document{settings.array_at("inhibit_rules"), settings.span};
-    for (auto& rule : inhibitions(cluster_)) rules.add(std::move(rule));
-    settings.put("inhibit_rules", std::move(rules));
-    return settings;
   }
 
   void add_report_script(const model::Declaration& group) {

@@ -6,7 +6,7 @@
 /// docs/reference/alerts.md describes how they fit together.
 namespace herdc::prometheus {
 
-/// Completes the configuration of the services in `alerts`, and adds the reports of the hosts and the tests.
+/// Completes the rules of the service with `alerts`, and adds the reports of the hosts and the tests.
 /// The Docker backend must have added its files to `tree`.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 

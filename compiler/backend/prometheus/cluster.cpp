@@ -20,7 +20,7 @@ std::string Cluster::source_of(DeclId id) const {
 std::string one_of(std::string_view label, const Names& values) {
   std::vector<std::string> patterns;
   for (const auto& value : values) {
-    // Among the characters of names, only the dot is special. Both programs read brackets alike.
+    // Among the characters of names, only the dot is special. Brackets need no escape in a string.
     patterns.push_back(replace_all(value, ".", "[.]"));
   }
   return fmt::format("{}=~\"{}\"", label, join(patterns, "|"));
@@ -36,6 +36,13 @@ Document members(const std::map<std::string, std::string>& values, Span span) {
   auto object = Document::object(span);
   for (const auto& [name, value] : values) object.put(name, Document::string(value, span));
   return object;
+}
+
+Document recording_rule(const std::string& name, const std::string& expression,
+                        const std::map<std::string, std::string>& labels, Span span) {
+  auto rule = members({{"record", name}, {"expr", expression}}, span);
+  rule.put("labels", members(labels, span));
+  return rule;
 }
 
 }  // namespace herdc::prometheus

@@ -26,17 +26,21 @@ struct Cluster {
   std::string source_of(DeclId id) const;
 };
 
-/// Returns a matcher of PromQL or of Alertmanager, which selects the series whose `label` is among `values`.
+/// Returns a matcher of PromQL, which selects the series whose `label` is among `values`.
 std::string one_of(std::string_view label, const Names& values);
 
 /// Each returns a document that is attributed to `span`.
 Document strings(const std::vector<std::string>& values, Span span);
 Document members(const std::map<std::string, std::string>& values, Span span);
 
+/// Returns a recording rule.
+Document recording_rule(const std::string& name, const std::string& expression,
+                        const std::map<std::string, std::string>& labels, Span span);
+
 /// Returns the rule file with the series that describe the cluster.
 Document describe_cluster(const Cluster& cluster);
 
-/// Returns the inhibition rules, with which an outage hides the failures of what depends on it.
+/// Returns the rules for `herd:hidden`, with which an outage hides the failures of what depends on it.
 Document::Array inhibitions(const Cluster& cluster);
 
 /// Returns a test for promtool, with one case for each loss. The paths of the rule files are relative to it.

@@ -1,4 +1,8 @@
-// The inhibition rules of Alertmanager. Their sources are the outages of stdlib/prometheus/alerts.yml.
+// The rules with which the outages of stdlib/prometheus/alerts.yml keep failures from firing.
+//
+// These are not `inhibit_rules` of Alertmanager, which would also drop the resolution of a reported failure.
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -30,17 +34,19 @@ class InhibitionBuilder {
   using Route = std::pair<std::string, std::string>;  ///< the names of a proxy and of its backend
 
   struct Inhibition {
+    std::string name;  ///< unique, because two rules must not record the same series
     Matchers outage, failure;
     bool is_on_same_host = false;
   };
 
-  void add(Inhibition inhibition, Span span) {
-    inhibition.outage.emplace_back("alertname=\"Outage\"");
-    inhibition.failure.emplace_back("alertname=\"Failure\"");
-    auto& rule = rules_.emplace_back(Document::object(span));
-    rule.put("source_matchers", strings(inhibition.outage, span));
-    rule.put("target_matchers", strings(inhibition.failure, span));
-    if (inhibition.is_on_same_host) rule.put("equal", strings({"instance"}, span));
+  /// A pending outage counts too, because the other group reads the result up to an interval later.
+  void add(const Inhibition& inhibition, Span span) {
+    if (!names_.insert(inhibition.name).second) return;  // a route can have several ports of one service
+    const auto expression =
+        fmt::format("group by (id) (herd:failure{{{}}} and on ({}) ALERTS{{alertname=\"Outage\", {}}})",
+                    join(inhibition.failure, ", "), inhibition.is_on_same_host ? "instance" : "",
+                    join(inhibition.outage, ", "));
+    rules_.push_back(recording_rule("herd:hidden", expression, {{"rule", inhibition.name}}, span));
   }
 
   bool depends_on(DeclId client, DeclId server) const {
@@ -76,7 +82,9 @@ class InhibitionBuilder {
                              one_of("service", {server.name})};
     auto affected = clients_of(id);
     if (!affected.empty()) {
-      add({.outage = outage, .failure = {"kind=~\"service|check\"", one_of("service", affected)}},
+      add({.name = "clients of " + server.path,
+           .outage = outage,
+           .failure = {"kind=~\"service|check\"", one_of("service", affected)}},
           server.span);
     }
 
@@ -88,7 +96,9 @@ class InhibitionBuilder {
       }
     }
     for (const auto& [proxy, backends] : routes) {
-      add({.outage = outage, .failure = {one_of("service", {proxy}), one_of("route", backends)}},
+      add({.name = fmt::format("routes of {} to {}", proxy, server.path),
+           .outage = outage,
+           .failure = {one_of("service", {proxy}), one_of("route", backends)}},
           server.span);
     }
   }
@@ -101,7 +111,9 @@ class InhibitionBuilder {
     }
     if (names.empty()) return;
     const auto own = one_of("service", {service.name});
-    add({.outage = {"scope=\"member\"", own}, .failure = {own, one_of("check", names)}},
+    add({.name = "peers of " + service.name,
+         .outage = {"scope=\"member\"", own},
+         .failure = {own, one_of("check", names)}},
         model_[service.id].span);
   }
 
@@ -110,7 +122,8 @@ class InhibitionBuilder {
     for (const auto& route : service.routes) {
       if (!route.is_local) continue;
       const auto backend = split(route.server_prefix, "/")[1];
-      add({.outage = {"scope=\"member\"", one_of("service", {service.name})},
+      add({.name = fmt::format("route {}/{} to the local {}", route.proxy, backend, service.name),
+           .outage = {"scope=\"member\"", one_of("service", {service.name})},
            .failure = {one_of("service", {route.proxy}), one_of("route", {backend})},
            .is_on_same_host = true},
           model_[service.id].span);
@@ -128,15 +141,22 @@ class InhibitionBuilder {
       if (targets.contains(service.declared_name())) services.insert(service.name);
     }
     const auto span = cluster_.alerts().span();
-    if (std::erase_if(services, is_app) > 0) add({.outage = {"scope=\"host\""}, .failure = failure}, span);
+    const auto name = fmt::format("{}/{}", route.first, route.second);
+    if (std::erase_if(services, is_app) > 0) {
+      add({.name = "tasks of " + name, .outage = {"scope=\"host\""}, .failure = failure}, span);
+    }
     if (!services.empty()) {
-      add({.outage = {"scope=\"member\"", one_of("service", services)}, .failure = failure}, span);
+      add({.name = "servers of " + name,
+           .outage = {"scope=\"member\"", one_of("service", services)},
+           .failure = failure},
+          span);
     }
   }
 
   const Cluster& cluster_;
   const model::Model& model_;
   Document::Array rules_;
+  Names names_;  ///< of the rules
 };
 
 }  // namespace

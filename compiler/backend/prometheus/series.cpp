@@ -29,6 +29,7 @@ class SeriesBuilder {
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     add_losses();
     add_clients();
+    for (auto& rule : inhibitions(cluster_)) rules_.add(std::move(rule));
 
     const auto span = cluster_.alerts().span();
     auto group = members({{"name", "herd-cluster"}}, span);
@@ -40,9 +41,7 @@ class SeriesBuilder {
 
  private:
   void add(const std::string& name, const std::string& expression, const Labels& labels, Span span) {
-    auto rule = members({{"record", name}, {"expr", expression}}, span);
-    rule.put("labels", members(labels, span));
-    rules_.add(std::move(rule));
+    rules_.add(recording_rule(name, expression, labels, span));
   }
 
   std::string on_hosts(const std::vector<model::HostId>& hosts) const {

@@ -40,7 +40,7 @@ std::string describe_command(const HistoryEntry& entry) {
 }  // namespace
 
 Silence::Silence(const Hosts& hosts, const Plan& plan, const HistoryEntry& entry, const EventSink& emit)
-    : hosts_(hosts) {
+    : hosts_(hosts), emit_(emit) {
   const auto& alerts = hosts.scope.cluster.alerts;
   const auto subjects = disturbed_by(plan, hosts.scope);
   if (!alerts || subjects.empty()) return;
@@ -49,19 +49,42 @@ Silence::Silence(const Hosts& hosts, const Plan& plan, const HistoryEntry& entry
                        {subjects.begin(), subjects.end()}});
 
   // If the notifier has yet to be deployed, a renewal reaches it before its first message.
-  if (const auto answer = notify(hosts, arguments_); !answer.ok() && !answer.is_waiting()) {
-    emit(Event::finding("warning: cannot silence the alerts: " + answer.reason()));
-  }
+  call(arguments_, "cannot silence the alerts");
   const std::chrono::seconds period(renewal_period * alerts->interval_seconds);
   renewals_ = repeat_every(period, [this] { notify(hosts_, arguments_); });
 }
 
-Silence::~Silence() {
+void Silence::end(bool has_succeeded) {
   if (!renewals_.joinable()) return;
   renewals_.request_stop();
   renewals_.join();
-  // The last renewal gives the hosts a whole silence in which to report their new state.
-  if (!was_interrupted()) notify(hosts_, arguments_);
+  if (has_succeeded) {
+    notify(hosts_, arguments_);
+  } else {
+    call({"end-silences"}, "cannot end the silence of the alerts");
+  }
+}
+
+void Silence::call(const Words& arguments, const std::string& warning) const {
+  if (const auto answer = notify(hosts_, arguments); !answer.ok() && !answer.is_waiting()) {
+    emit_(Event::finding(fmt::format("warning: {}: {}", warning, answer.reason())));
+  }
+}
+
+void warn_of_unmonitored_hosts(const Scope& scope, const Identities& identities, const EventSink& emit) {
+  const auto& alerts = scope.cluster.alerts;
+  if (!alerts) return;
+  const auto is_deployed = [&](const std::string& name, const std::string& host) {
+    return std::ranges::count(scope.services_on(host), name, &Deployment::Service::name) > 0;
+  };
+  const bool has_evaluator =
+      std::ranges::any_of(scope.hosts, std::bind_front(is_deployed, alerts->evaluator));
+  for (const auto& [host, identity] : identities) {
+    if (!identity.is_new || !scope.hosts.contains(host) || scope.cluster.is_retired(host)) continue;
+    if (has_evaluator && is_deployed(alerts->exporter, host)) continue;
+    emit(Event::finding(fmt::format("warning: {} is not monitored until you also deploy {} and {}", host,
+                                    alerts->exporter, alerts->evaluator)));
+  }
 }
 
 void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summary::Ending& ending,

@@ -93,11 +93,14 @@ class Session {
     ending_.has_succeeded = lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) &&
                             admit_images() && apply();
     if (ending_.has_succeeded && is_judged()) judge_result();
+    const bool has_passed =
+        ending_.has_succeeded && (!is_judged() || (ending_.judgement && ending_.judgement->has_passed()));
+    if (silence_) silence_->end(has_passed);
     record_and_unlock();
     ending_.seconds = request_.elapsed_seconds();
     if (is_in_history() && !request_.maintenance) post_deployment(hosts_, final_entry(), ending_, emit_);
     Summary(hosts_.scope, plan_, ending_, emit_).show();
-    return ending_.has_succeeded && (!is_judged() || (ending_.judgement && ending_.judgement->has_passed()));
+    return has_passed;
   }
 
  private:
@@ -154,6 +157,7 @@ class Session {
     survey_.find_excluded_parties();
     if (!survey_.find_outdated_secrets()) return false;
     plan_ = plan_deployment(hosts_.scope, survey_.reports(), records_.record(), request_.target);
+    warn_of_unmonitored_hosts(scope_, known_.all(), emit_);
     return true;
   }
 
@@ -188,7 +192,7 @@ class Session {
       append_entry(hosts_, lock_.first_host(), history_entry(), emit_);
     }
 
-    const Silence silence(hosts_, plan_, request_.entry, emit_);
+    silence_.emplace(hosts_, plan_, request_.entry, emit_);
     auto hooks = hooks_;
     if (examination_ && scope_.overrides.adopting_services.empty()) {  // an adoption ends after the rollout
       hooks.examine_finally = std::bind_front(&Examination::examine_finally, &*examination_);
@@ -283,6 +287,7 @@ class Session {
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
   std::optional<Examination> examination_;
+  std::optional<Silence> silence_;
   std::string revision_;  ///< for the hosts to store
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};
 };

@@ -9,7 +9,7 @@
 # isolation.sh adds the chains that start with HERD-ISO, and encryption/rules.sh those with HERD-ENC.
 #
 # Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
-import common/files common/messages common/paths common/project host/ownership
+import common/files common/messages common/outcomes common/paths common/project host/ownership
 
 readonly firewall_directory=${path_of[firewall]}
 readonly firewall_state=${path_of[loaded_firewall]} # the chains as they were after the last successful load
@@ -187,3 +187,40 @@ replace_rules() {
 
 # drop_rules FILE...: deletes and unloads files of rules. Needs the network lock.
 drop_rules() { rm -f -- "$@" && activate_firewall; }
+
+# --- Restoring rules ---
+
+# Loads the rules again if another program has changed them, as `nft flush ruleset` does. Without them, `allow_from`,
+# the isolation and the encryption let everything pass. check_firewall reports the result.
+restore_firewall() {
+  has_lost_rules || return 0
+  sleep 5 # that program, or a script, may still be at work
+  with_network_lock reload_lost_rules
+}
+
+# Uses the installed loader, which has also written `firewall_state`. Another deployment may have a later one.
+has_lost_rules() {
+  [[ -x $firewall_directory/load ]] || return 1
+  [[ ! -s $firewall_state ]] || ! has_contents "$firewall_state" "$("$firewall_directory/load" --list)"
+}
+
+reload_lost_rules() {
+  local message
+  has_lost_rules || return 0
+  TZ=UTC printf -v message "herdc's firewall rules were missing or changed at %(%F %T)T UTC" -1
+  if "$firewall_directory/load"; then
+    message+=', and have been restored; find the program that has changed them'
+  else
+    message+=", and cannot be restored; run $firewall_directory/load to see why"
+  fi
+  log_error "$message"
+  echo "$message" >"${path_of[firewall_restored]}"
+}
+
+# Reports the check `firewall` for an hour after restore_firewall has found lost rules.
+check_firewall() {
+  local file=${path_of[firewall_restored]}
+  if [[ -s $file && -n $(find "$file" -mmin -60) ]]; then
+    report_forecast '' firewall '' "$(<"$file")"
+  fi
+}

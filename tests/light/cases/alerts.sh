@@ -17,6 +17,8 @@ group alerts from std.prometheus.alerts {
   deployments   = true
   interval      = 5s
   settings { global = { smtp_require_tls = false } }
+
+  allow HERD4110 because "the alerts must work while Docker does not"
 }
 
 component service idle {
@@ -29,17 +31,19 @@ END
 start_light_hosts ops100 ops110
 received=$WORK/received
 mkdir "$received"
-start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"
-for name in webhook slack heartbeat; do echo "http://$network.1:8025/$name-$secret_marker" >"$home/$name"; done
+start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received" --dns
+for host in "${machines[@]}"; do echo "nameserver $network.1" | on "$host" tee /etc/resolv.conf >/dev/null; done
+for name in webhook slack heartbeat; do echo "http://receiver.test:8025/$name-$secret_marker" >"$home/$name"; done
 echo "$secret_marker" >"$home/smtp"
 store_secret alerts-login <<<old-password
+store_secret alerts-node-login <<<old-node-password
 
 # Prints the status and the summary of each message to the webhook, except for the results of deployments.
 messages() {
   jq -r 'select(.receiver != "deployments") | "\(.status) \(.alerts[0].annotations.summary)"' \
     "$received/webhook-$secret_marker"
 }
-has_message() { sleep 1 && messages | grep -F -- "$1"; }
+has_message() { sleep 1 && messages | tee "$WORK/messages.log" | grep -F -- "$1"; } # a failure prints the log
 assert_messages() { (($(messages | wc -l) == $1)) || fail "expected $1 messages: $(messages)"; }
 last() { tail -n 1 "$received/$1" | jq -r "$2"; } # FILE FILTER
 api() { on "$1" docker exec alerts-alertmanager curl --silent --header @/tmp/login "http://127.0.0.1:9093/api/v2/$2"; }
@@ -75,13 +79,21 @@ on ops110 docker stop web
 wait_for 120 "the message" has_message 'firing web has exited (on ops110): web is unavailable'
 wait_for 30 "the email" grep -q 'web has exited' "$received/email"
 assert_equal "the email" "[e2e] web has exited (on ops110): web is unavailable
-Source: cluster.herd:22
+Source: cluster.herd:24
 Next: herdc logs web --host ops110" "$(last email .text)"
 
 log "the repair by a deployment is reported despite its silence"
 change cluster.herd '"v1"' '"v2"'
 deploy --limit ops110
-wait_for 120 "the resolution" has_message 'resolved web has exited'
+wait_for 120 "the resolution" has_message 'resolved web ' # its last state may be from the deployment
+
+count_versions() { # SERVICE
+  local host
+  for host in "${machines[@]}"; do
+    on "$host" grep -F "herd_version{service=\"$1\"}" /run/herd-reports/e2e/report.prom
+  done | sort -u | wc -l
+}
+assert_equal "the versions of web and of worker" '2 1' "$(count_versions web) $(count_versions worker)"
 
 log "a silence lasts as long as the command, and expires if that is killed"
 change cluster.herd 'service worker from idle { on = ops, ready = 1s' \
@@ -99,6 +111,7 @@ assert_messages 3
 
 log "new secrets, of which one is wrong"
 store_secret alerts-login <<<new-password
+store_secret alerts-node-login <<<new-node-password
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 read -r lock_id _ < <(on ops100 cat /run/herd/e2e.deployment)
 deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
@@ -114,3 +127,30 @@ done
   on ops110 ps -eo args
   on ops110 docker logs alerts-alertmanager 2>&1
 } | assert_no_secret "the generated files, the arguments and the log" "status code 404"
+
+log "an exporter can neither read the host's files nor set a silence"
+as_exporter() { on ops110 docker exec alerts-node "$@"; }
+assert_equal "the secrets in its reach" /run/secrets/alerts-node-login \
+  "$(as_exporter sh -c 'find / -path /proc -prune -o -name "*-login" -print 2>/dev/null || true')"
+assert_equal "the answer of Alertmanager" 401 "$(as_exporter curl --silent --header @/tmp/login --output /dev/null \
+  --write-out '%{http_code}' http://127.0.0.1:9093/api/v2/silences)"
+
+log "a command that fails leaves no silence"
+expect 1 workstation herdc deploy --yes --only worker --limit ops110 --wait 5
+lacks_silence || fail "a silence is still active"
+
+log "kills for lack of memory, and firewall rules that are lost"
+in_slack() { sleep 1 && jq -r '.attachments[0].text' "$received/slack-$secret_marker" | grep -F -- "$1"; }
+kills='the kernel has killed 2 of its processes in the last hour, at its memory limit of 32MiB'
+for _ in 1 2; do expect 137 ops110 docker exec web tail /dev/zero; done
+on ops110 iptables -t mangle -F
+wait_for 150 "the message about the memory" in_slack "web: $kills"
+wait_for 60 "the message about the firewall" in_slack 'and have been restored'
+on ops110 iptables -t mangle -C INPUT -j HERD-INPUT || fail "the rules are still missing"
+refused "$kills" herdc status --limit ops110
+
+log "dockerd stops on the only host that is left"
+power_off ops110
+# shellcheck disable=SC2016 # expanded by the shell on the host
+on ops100 sh -c 'kill "$(cat /run/docker.pid)"'
+wait_for 150 "the message" in_slack 'ops100 cannot be examined: Docker is not responding'

@@ -6,7 +6,7 @@
 covered=(
   backup:{ca,credentials,key} etcd:ca_key nginx:deploy_key postgres:{password,roles} prometheus:{password,password}
   valkey:password nomad:{ca,client-tls,gossip-key,reader-tls,server-tls,token}
-  prometheus:{heartbeat,login,password,password,secrets,slack,smtp_password,webhook}
+  prometheus:{heartbeat,login,node-login,node_password,password,password,secrets,slack,smtp_password,webhook}
 )
 declared=$(grep -oP '^ *(param \K\S+(?= *: [a-z(]*secret\b)|secret \K[a-z-]+)' "$root"/stdlib/*/*.herd)
 assert_equal "the secrets of the library" "$(printf '%s\n' "${covered[@]}" | sort)" \

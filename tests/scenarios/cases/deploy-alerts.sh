@@ -22,8 +22,8 @@ on ops120 sh -c 'mkdir /srv/orders && mount -t tmpfs -o size=1m tmpfs /srv/order
 
 seen=0 # the number of messages that have been expected
 new_messages() {
-  jq --raw-output --slurp --from-file "$scenarios/cases/deploy-alerts/messages.jq" "$received/webhook" |
-    tail -n "+$((seen + 1))"
+  jq --raw-output '"\(.status) \(.alerts[0].annotations | [.summary, .source, .next] | join(" | "))"' \
+    "$received/webhook" | tail -n "+$((seen + 1))"
 }
 has_new_messages() { sleep 2 && (($(new_messages | wc -l) >= $1)); }
 

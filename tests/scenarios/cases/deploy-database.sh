@@ -16,7 +16,7 @@ has_targets() {
   at_switch nsenter --target "${machine_pid[ops110]}" --net curl --silent \
     --user "prometheus:$(stored_secret alerts-login)" \
     "http://$(address_of ops110):9090/api/v1/targets" |
-    jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 11'
+    jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 13'
 }
 
 log "the deployment"
@@ -24,7 +24,7 @@ use_cached_images
 deploy "${slow[@]}"
 assert_equal "the page" "This is visit number 1." "$(visit)"
 wait_for 120 "the replicas" is_in_sync
-wait_for 120 "three exporters, three members of etcd and of the database, and two servers" has_targets
+wait_for 120 "three exporters, three members of etcd and of the database, and two servers twice" has_targets
 image=$(jq -r '.images.shop["postgres-client"].id' "$source/herd.lock")
 assert_equal "the primary's route" 'f|t' \
   "$(client 5000 "$image" psql -Atc 'SELECT pg_is_in_recovery(), ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')"

@@ -10,7 +10,7 @@ sed -i "s/10\.0\.0\./$network./g" "$source/cluster.herd"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 on workstation ssh-keyscan "$(address_of ops130)" >"$source/known_hosts"
-for name in key-db key-cache key-backup alerts-login; do
+for name in key-db key-cache key-backup alerts-login alerts-node-login; do
   store_secret "$name" <<<"it's \$a \"$name\" #$RANDOM"
 done
 store_secret key-webhook <<<"http://$network.1:8025/webhook"

@@ -55,11 +55,10 @@ kind == "service" && member("health") == "stopped" {
   next
 }
 
-kind == "service" || kind == "agent" {
-  text = problem(member("health"))
-  labels = label("service", resource) "," label("message", text == "" ? "" : resource " " text)
-  print_once("herd_healthy{" labels "}", text == "")
-}
+kind == "service" || kind == "agent" { problems[resource] = problem(member("health")) }
+
+# The rules ignore the checks of a service that is not healthy, so its own message must have this cause.
+kind == "check" && has("failed") && member("name") == "memory" { kills[resource] = "; " member("summary") }
 
 kind == "check" && has("failed") { print_check(member("name"), member("subject"), member("summary")) }
 
@@ -73,6 +72,10 @@ kind == "route_table" && has("held") {
 }
 
 END {
+  for (resource in problems) {
+    text = problems[resource] == "" ? "" : resource " " problems[resource] kills[resource]
+    print "herd_healthy{" label("service", resource) "," label("message", text) "}", text == ""
+  }
   if (failure == "" && status != 0) failure = "the probe has exited with status " status
   if (failure != "") print "herd_report_failed{" label("message", "cannot be examined: " failure) "}", 1
 }

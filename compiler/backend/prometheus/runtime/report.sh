@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # machines/GROUP/report.sh, which publishes the report of `herdc status` about this host as metrics.
 import common/entries common/messages common/paths common/project common/this_host docker/containers
+import host/firewall host/takeover
 
 # The probe takes seconds of CPU time, so a report without a failure is reused by this many further runs, unless the
 # host changes. The times in stdlib/prometheus/prometheus.herd allow for that.
@@ -18,7 +19,8 @@ Usage: $script_name
 
 Examine this host as \`herdc status\` does, and write the result to /run/herd-reports/$deployment/report.prom, where the
 node exporter reads it. The timer that prepare.sh installs runs this script. If the last report has no failure
-and no container has changed, up to $max_reuses runs repeat that report.
+and no container has changed, up to $max_reuses runs repeat that report. Each other run first restores herdc's firewall
+rules, if another program has changed them.
 
 Environment:
   HERD_HOST  Name of this host (default: the short host name)
@@ -63,6 +65,7 @@ print_metrics() {
   if ((reuses < max_reuses)) && [[ $state == "$previous_state" ]] && has_no_failure "$results"; then
     reuses=$((reuses + 1))
   else
+    restore_firewall >&2 || true # the report matters more
     print_results "$scratch" >"$scratch/results"
     mv -f -- "$scratch/results" "$results"
     reuses=0
@@ -71,9 +74,31 @@ print_metrics() {
 
   cat -- "$results"
   echo "herd_report_time_seconds $EPOCHSECONDS"
+  print_versions
+  if is_lock_active "${path_of[deployment_lock]}"; then
+    echo 'herd_deploying 1'
+  fi
   if [[ -s $marker ]]; then # see deploy/alerts.sh
     echo "herd_test{request=\"$(<"$marker")\"} 1"
   fi
+}
+
+# Prints a number for each deployed service, from the checksums of its script and of the configuration that all of its
+# hosts share. Those are in the release that last deployed it.
+print_versions() {
+  local -a lists=("${path_of[deployed]%/*}"/*/SHA256SUMS)
+  [[ -e ${lists[0]} ]] || return 0
+  awk '
+    function number(digest,    i, value) {
+      for (i = 1; i <= 8; ++i) value = value * 16 + index("123456789abcdef", substr(digest, i, 1))
+      return value
+    }
+    FNR == 1 { count = split(FILENAME, parts, "/"); service = parts[count - 1] }
+    $2 == "core/" service ".sh" || $2 == "haproxy/" service ".cfg" || index($2, "core/" service "/") == 1 {
+      version[service] += number($1)
+    }
+    END { for (service in version) printf "herd_version{service=\"%s\"} %.0f\n", service, version[service] }
+  ' "${lists[@]}" || true # a deployment may have just removed one
 }
 
 # Prints what a deployment, a drain, a crash or the run of a job changes, and Docker's results of the health checks.

@@ -42,6 +42,7 @@ log "a rule that keeps packets from herdc's is drift"
 on ops100 sh -c 'iptables -t mangle -I FORWARD -j ACCEPT && iptables -t mangle -I INPUT -j ACCEPT'
 expect 1 workstation herdc status
 deploy
+on ops100 rm -f /run/herd/firewall.restored # the watcher may have been faster, which fails the status for an hour
 ! connects ops100 2181 at_switch || fail "ZooKeeper is open after the repair"
 
 log "a new host cannot be added without the hosts that must admit it"
