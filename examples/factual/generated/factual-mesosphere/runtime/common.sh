@@ -628,6 +628,7 @@ new_file           temporary   <directory>/.herd-new.<pid>                      
 replacement        temporary   <directory>/<file>.herd-{new,old}/                       The same, and the backup of a replaced file.
 
 # The configuration of other programs
+report_tmpfiles    deployment  /etc/tmpfiles.d/herd-<deployment>.conf                   Creates the directory of the reports at boot, before Docker mounts it.
 firewall           system      /etc/herd/firewall/                                      The firewall rules, and the script that loads them.
 tunnel             system      /etc/herd/wireguard/                                     The keys, peers and routes of the tunnel.
 units              system      /etc/systemd/system/herd-<unit>/                         The units for the boot, the shutdown, the tunnel, the reports and scheduled jobs.
@@ -653,6 +654,7 @@ report_reuses      boot        /run/herd/<deployment>.report-reuses             
 reports            boot        /run/herd-reports/<deployment>/                          The last report for the [alerts](alerts.md), which every user can read.
 present_arrivals   boot        /run/herd/arrivals/                                      The pulls, loads and builds that have started since the boot.
 loaded_firewall    boot        /run/herd/firewall.loaded                                The rules as they were last loaded.
+firewall_restored  boot        /run/herd/firewall.restored                              The message of the check `firewall`, if they had to be restored.
 tunnel_routes      boot        /run/herd/tunnel.routes                                  The routes of the tunnel as they were last applied.
 tunnel_state       boot        /run/herd/tunnel.state                                   The state of the tunnel after that.
 unlimited_logs     boot        /run/herd/unbounded                                      The PID of a dockerd that runs without the limits for logs.

@@ -1500,7 +1500,7 @@ add_runtime_file deploy/probe.sh <<'END_OF_RUNTIME_FILE'
 # leader check. Several run at once, because each may wait for a health check.
 import common/capture common/files common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
-import host/facts host/inventory host/isolation host/records host/space host/takeover
+import host/facts host/firewall host/inventory host/isolation host/memory host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
 import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
@@ -1549,6 +1549,8 @@ probe() {
     if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
       for_each_docker_directory check_space ''
       check_isolation
+      check_firewall
+      check_memory "${probed_names[@]}"
     fi
   fi
 }

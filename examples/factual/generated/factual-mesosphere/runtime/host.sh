@@ -802,7 +802,7 @@ add_runtime_file host/firewall.sh <<'END_OF_RUNTIME_FILE'
 # isolation.sh adds the chains that start with HERD-ISO, and encryption/rules.sh those with HERD-ENC.
 #
 # Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
-import common/files common/messages common/paths common/project host/ownership
+import common/files common/messages common/outcomes common/paths common/project host/ownership
 
 readonly firewall_directory=${path_of[firewall]}
 readonly firewall_state=${path_of[loaded_firewall]} # the chains as they were after the last successful load
@@ -980,6 +980,43 @@ replace_rules() {
 
 # drop_rules FILE...: deletes and unloads files of rules. Needs the network lock.
 drop_rules() { rm -f -- "$@" && activate_firewall; }
+
+# --- Restoring rules ---
+
+# Loads the rules again if another program has changed them, as `nft flush ruleset` does. Without them, `allow_from`,
+# the isolation and the encryption let everything pass. check_firewall reports the result.
+restore_firewall() {
+  has_lost_rules || return 0
+  sleep 5 # that program, or a script, may still be at work
+  with_network_lock reload_lost_rules
+}
+
+# Uses the installed loader, which has also written `firewall_state`. Another deployment may have a later one.
+has_lost_rules() {
+  [[ -x $firewall_directory/load ]] || return 1
+  [[ ! -s $firewall_state ]] || ! has_contents "$firewall_state" "$("$firewall_directory/load" --list)"
+}
+
+reload_lost_rules() {
+  local message
+  has_lost_rules || return 0
+  TZ=UTC printf -v message "herdc's firewall rules were missing or changed at %(%F %T)T UTC" -1
+  if "$firewall_directory/load"; then
+    message+=', and have been restored; find the program that has changed them'
+  else
+    message+=", and cannot be restored; run $firewall_directory/load to see why"
+  fi
+  log_error "$message"
+  echo "$message" >"${path_of[firewall_restored]}"
+}
+
+# Reports the check `firewall` for an hour after restore_firewall has found lost rules.
+check_firewall() {
+  local file=${path_of[firewall_restored]}
+  if [[ -s $file && -n $(find "$file" -mmin -60) ]]; then
+    report_forecast '' firewall '' "$(<"$file")"
+  fi
+}
 END_OF_RUNTIME_FILE
 
 # ==== host/holds.sh ===================================================================================================
@@ -1764,6 +1801,72 @@ read_marker() {
   REPLY=$(read_volume_file "${1%/*}" "${1##*/}" "$word $word $word") || REPLY=''
   REPLY=${REPLY%%$'\n'*}
   [[ -n $REPLY ]]
+}
+END_OF_RUNTIME_FILE
+
+# ==== host/memory.sh ==================================================================================================
+add_runtime_file host/memory.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The check `memory`: whether the kernel has recently killed a process of a container for lack of memory.
+#
+# Only the kernel's log has all of these kills. Docker forgets one when it restarts the container, and so does the
+# cgroup. Source: dump_oom_victim in Linux's mm/oom_kill.c, and mem_cgroup_print_oom_meminfo in mm/memcontrol.c.
+import common/lists common/outcomes common/paths docker/containers host/inventory
+
+readonly max_kills=200
+readonly max_page_kib=64 # the kernel rounds a limit down to whole pages
+
+# check_memory SERVICE...: reports those of the services and jobs whose container has lost a process in the last hour.
+check_memory() {
+  local kills id name
+  kills=$(print_kernel_log 2>/dev/null | print_kills | tail -n "$max_kills") || true
+  [[ -n $kills ]] || return 0
+  for id in "${container_ids[@]}"; do
+    name=${service_of[$id]-}
+    [[ $kills == *"$id"* && ${container[$id.name]} == "$name" ]] || continue
+    if is_listed "$name" "$@" && inspect_containers "$id" 2>/dev/null; then
+      report_kills "$name" "$id" "$kills"
+    fi
+  done
+}
+
+# Prints the last hour. The times of the journal are exact, and those of dmesg drift.
+print_kernel_log() {
+  if [[ -d $system_root/run/systemd/journal ]]; then
+    timeout 30 journalctl --dmesg --since=-1h --output=cat --quiet
+  else
+    dmesg --since '1 hour ago' | sed 's/^\[[^]]*\] //' # with --notime, --since would select nothing
+  fi
+}
+
+# Converts the kernel's log to a line "LIMIT_IN_KIB CGROUP" for each kill. The limit is 0 unless it is that of CGROUP.
+print_kills() {
+  awk '
+    /^memory: usage [0-9]+kB, limit [0-9]+kB/ { limit = $5 + 0 }
+    /^oom-kill:/ && match($0, /,task_memcg=[^,]*/) {
+      cgroup = substr($0, RSTART + 12, RLENGTH - 12)
+      printf "%.0f %s\n", index($0, ",oom_memcg=" cgroup ",") ? limit : 0, cgroup
+    }'
+}
+
+# report_kills SERVICE ID KILLS: leaves out the kills at a limit that has been raised since.
+report_kills() {
+  local name=$1 id=$2 kills=$3 limit cgroup count=0 reason
+  local present_limit=$((${container[$id.memory]} / 1024))
+  while read -r limit cgroup; do
+    [[ $cgroup == *"$id"* ]] || continue
+    if ((limit == 0)); then
+      reason='because the host ran out of memory'
+    elif ((present_limit > 0 && present_limit < limit + max_page_kib)); then
+      reason="at its memory limit of $(((limit + 512) / 1024))MiB; raise \`memory\`"
+    else
+      continue
+    fi
+    count=$((count + 1))
+  done <<<"$kills"
+  if ((count > 0)); then
+    report_forecast "$name" memory '' "the kernel has killed $count of its processes in the last hour, $reason"
+  fi
 }
 END_OF_RUNTIME_FILE
 

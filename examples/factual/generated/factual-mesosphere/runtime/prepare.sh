@@ -1355,7 +1355,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file prepare/report_timer.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The timer that publishes the report of this host for the cluster's alerts.
-import common/messages common/paths common/project common/this_host host/ownership prepare/boot prepare/steps
+import common/files common/messages common/paths common/project common/this_host
+import host/ownership prepare/boot prepare/steps
 
 # prepare_report_timer GROUP SECONDS: installs and starts the timer, or removes it if SECONDS is empty.
 prepare_report_timer() {
@@ -1363,7 +1364,9 @@ prepare_report_timer() {
   if [[ -z $seconds ]]; then
     remove_report_timer "$name"
     return 0
-  elif ! has_systemd; then
+  fi
+  prepare_report_directory
+  if ! has_systemd; then
     log "systemd is not running; for the alerts, schedule machines/$group_name/report.sh every $seconds s"
     return 0
   fi
@@ -1380,12 +1383,24 @@ prepare_report_timer() {
   fi
 }
 
+# The node exporter mounts this directory, which is in memory, so Docker cannot start that container without it.
+prepare_report_directory() {
+  local directory=${path_of[reports]} file=${path_of[report_tmpfiles]}
+  local line="d $directory 0755 root root"
+  if [[ ! -d $directory ]] && begin_change "add: the directory $directory"; then
+    install -d -m 0755 -- "${directory%/*}" "$directory" || die "$failed" "cannot create $directory"
+  fi
+  if has_systemd && ! has_contents "$file" "$line" && begin_change "add: $file"; then
+    write_durably "$file" 0644 "$line" || die "$failed" "cannot write $file"
+  fi
+}
+
 # remove_report_timer NAME
 remove_report_timer() {
   local name=$1
   [[ -e $unit_directory/$name.timer ]] && begin_change "remove: the unit $name.timer" || return 0
   systemctl disable --quiet --now "$name.timer" || manual_step "stop $name.timer; systemctl disable failed"
-  rm -f -- "$unit_directory/$name".{service,timer}
+  rm -f -- "$unit_directory/$name".{service,timer} "${path_of[report_tmpfiles]}"
   reload_units
 }
 
