@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include "compiler/checks/queries.h"
@@ -16,14 +15,18 @@
 namespace herdc::checks {
 namespace {
 
+/// Returns a host of which only the address is known.
+model::Host host_at(const std::string& address) {
+  model::Host host;
+  host.name = host.address = address;
+  return host;
+}
+
 /// Returns whether `allow_from` has the first and the last of the networks that Docker assigns first.
 /// Source: `default-address-pools` in the documentation of dockerd.
 bool admits_local_containers(topology::Clients allow_from) {
-  return std::ranges::all_of(std::array{"172.17.0.1", "172.31.0.1"}, [&](const char* address) {
-    model::Host gateway;
-    gateway.address = address;
-    return topology::admits(allow_from, gateway);
-  });
+  return topology::admits(allow_from, host_at("172.17.0.1")) &&
+         topology::admits(allow_from, host_at("172.31.0.1"));
 }
 
 class AppClientCheck {
@@ -40,7 +43,7 @@ class AppClientCheck {
     if (const auto kubernetes = model::as<model::KubernetesView>(model_[address_.provider])) {
       check_runs_in(kubernetes);
     } else {
-      check_is_admitted();
+      check_is_admitted(model::ProxyView(model_[address_.provider]));
     }
   }
 
@@ -61,8 +64,8 @@ class AppClientCheck {
         .with_hint("give the port a `service` number, and add `service_ports {}` to a proxy");
   }
 
-  /// Returns the hosts that can run the client. The source does not list those of Kubernetes.
-  std::vector<HostId> client_hosts() const {
+  /// Returns the hosts of the cluster that can run the client.
+  std::vector<HostId> declared_hosts() const {
     auto hosts = model_.hosts_of(model_.id_of(client_));
     if (const auto app = model::as<AppView>(client_); app && model::runs_on(model_, client_, "marathon")) {
       topology::AppAgents agents(model_);
@@ -79,25 +82,50 @@ class AppClientCheck {
     return hosts;
   }
 
-  void check_is_admitted() {
+  /// Returns those that have an address, and the `nodes` of Kubernetes, whose address a pod has outside.
+  std::vector<model::Host> client_hosts() const {
+    std::vector<model::Host> hosts;
+    for (const auto id : declared_hosts()) {
+      if (!model_.hosts[id].address.empty()) hosts.push_back(model_.hosts[id]);
+    }
+    for (const auto scheduler : model::schedulers_of(client_)) {
+      for (const auto node : model::as<model::KubernetesView>(model_[scheduler]).nodes()) {
+        hosts.push_back(host_at(*node));
+      }
+    }
+    return hosts;
+  }
+
+  /// Returns whether the proxy sees the address of a Docker network when the client connects on `host`.
+  bool has_address_of_docker(model::ProxyView proxy, const model::Host& host) const {
+    const auto is_host = [&](auto id) { return model_.hosts[*id].name == host.name; };
+    const auto job = model::as<model::JobView>(client_);
+    const auto network = job ? job.network() : Workload(client_).network();
+    return std::ranges::any_of(proxy.on(), is_host) && (network != "host" || proxy.network() != "host");
+  }
+
+  void check_is_admitted(model::ProxyView proxy) {
     const topology::Clients allow_from(address_.allow_from);
-    if (!topology::is_restricted(allow_from)) return;
-    const auto proxy_hosts = model_.hosts_of(address_.provider);
-    for (const auto id : client_hosts()) {
-      const auto& host = model_.hosts[id];
-      std::string hint;
-      if (!host.address.empty() && !topology::admits(allow_from, host)) {
-        hint = fmt::format("add the network of {} to `allow_from`", host.address);
-      } else if (contains(proxy_hosts, id) && !admits_local_containers(allow_from)) {
-        hint =
-            "add \"172.16.0.0/12\" to `allow_from`; on the proxy's own host, a client has Docker's address";
+    const auto balancers = proxy.proxy_protocol();
+    if (!topology::is_restricted(allow_from) && balancers.empty()) return;
+    for (const auto& host : client_hosts()) {
+      const auto report_refusal = [&]() -> auto& {
+        return report(
+                   fmt::format("the proxy `{}` does not allow connections from `{}`", proxy->path, host.name))
+            .with_note(allow_from.span(), "the allowed clients are listed here");
+      };
+      if (!balancers.empty() && topology::admits(balancers, host)) {
+        report(fmt::format("the proxy `{}` expects a PROXY header from `{}`", proxy->path, host.name))
+            .with_note(balancers.span(), "these networks must send it")
+            .with_hint("list only the load balancers in `proxy_protocol`");
+      } else if (!topology::admits(allow_from, host)) {
+        report_refusal().with_hint(fmt::format("add the network of {} to `allow_from`", host.address));
+      } else if (has_address_of_docker(proxy, host) && !admits_local_containers(allow_from)) {
+        report_refusal().with_hint(
+            "add \"172.16.0.0/12\" to `allow_from`; on the proxy's own host, a client has Docker's address");
       } else {
         continue;
       }
-      report(fmt::format("the proxy `{}` does not allow connections from `{}`",
-                         model_[address_.provider].path, host.name))
-          .with_note(allow_from.span(), "the allowed clients are listed here")
-          .with_hint(std::move(hint));
       return;
     }
   }

@@ -168,8 +168,11 @@ class AppDataCheck {
   void check_successors(const VolumeUser& former, const VolumeUse& old) {
     std::vector<const VolumeUser*> successors;
     for (const auto& [key, user] : new_) {
-      const auto is_kept = [&](const VolumeUse& now) { return has_data(former, old, user, now); };
-      if (std::ranges::any_of(user.uses, is_kept)) return;
+      const auto is_kept = [&](const VolumeUse& now) {
+        return now.holds_data && now.container == old.container && has_data(former, old, user, now);
+      };
+      // A job that mounts the data, as a backup does, is not its new owner.
+      if (!user.is(BlockType::job) && std::ranges::any_of(user.uses, is_kept)) return;
       if (!old_.contains(key) && may_succeed(former, old, user)) successors.push_back(&user);
     }
     for (const auto* user : successors) add({user, &old});

@@ -52,6 +52,26 @@ class AppAddresses(Case):
         proxy = 'proxy edge { on = "ops2", route ":9000" { to = api.ports.admin } }\n'
         self.assert_value("api.ports.admin.endpoint", "10.0.0.2:9000", MARATHON + proxy)
 
+    def test_a_route_that_is_not_only_for_the_port_does_not_take_its_clients(self):
+        others = MARATHON + 'app green from small { ports { http = 80 } }\nsecret users { from_env = "USERS" }\n'
+        for fields in ("targets = [{ to = api.ports.%s }, { to = green.ports.http }]",
+                       'to = api.ports.%s, mode = "http", auth = users'):
+            proxy = ONE_HOST.replace("{}", f'{{}}, route ":9000" {{ {fields} }}')
+            self.assert_value(ENDPOINT, "10.0.0.1:10000", others + proxy % "http")
+            self.assert_error("HERD4221", "no service port", others + proxy % "admin" + APP % "api.ports.admin.endpoint")
+
+    def test_a_plan_warns_of_an_address_that_closes(self):
+        self.source(MARATHON + ONE_HOST + APP % ENDPOINT)
+        self.herdc(shell='git init -q && git add . && git -c user.name=a -c user.email=a@b commit -qm first')
+        moved = (self.directory / "cluster.herd").read_text().replace("10000", "10001")
+        self.write("cluster.herd", moved)
+        self.assertIn("[HERD7046]: the address of `api` will be unavailable", self.herdc("plan").err)
+        route = 'route ":10000" { to = api.ports.http }'
+        self.write("cluster.herd", moved.replace("service_ports {}", "service_ports {}, " + route))
+        plan = self.herdc("plan")
+        self.assert_code(plan, 0)
+        self.assertNotIn("HERD7046", plan.err)
+
     def test_kubernetes_names_a_port_that_has_no_listener(self):
         self.assert_value(ENDPOINT, "api.shop.svc:10000", KUBERNETES)
         self.assert_value(ENDPOINT, "10.0.0.1:10000", KUBERNETES + ONE_HOST)
@@ -92,7 +112,16 @@ class AppAddresses(Case):
 
         self.assert_error("HERD6091", "add the network of 10.0.1.1", cluster("other", "10.0.0.0/24"))
         self.assert_error("HERD6091", "Docker's address", cluster("ops", "10.0.0.0/24"))
-        for admitted in (cluster("other", "10.0.1.0/24"), cluster("ops", "10.0.0.0/24", "172.16.0.0/12")):
+        self.assert_error("HERD6091", "add the network of 10.0.5.1",
+                          KUBERNETES + ONE_HOST.replace("{}", '{ allow_from = ["10.0.0.0/24"] }') + APP % ENDPOINT)
+        self.assert_error("HERD6091", "expects a PROXY header",
+                          cluster("other", "0.0.0.0/0").replace("edge {", 'edge { proxy_protocol = ["10.0.0.0/8"],'))
+        on_host_network = cluster("ops", "10.0.0.0/24")
+        for name in ("edge", "client"):
+            on_host_network = on_host_network.replace(
+                name + " {", name + ' { network = "host", allow HERD4110 because "a test",')
+        for admitted in (cluster("other", "10.0.1.0/24"), cluster("ops", "10.0.0.0/24", "172.16.0.0/12"),
+                         on_host_network):
             self.source(admitted)
             self.assert_code(self.herdc("check"), 0)
 
@@ -103,7 +132,7 @@ class AppAddresses(Case):
         self.assertNotIn("client reads marathon", graph)
 
     def test_an_isolated_service_reaches_only_the_listener(self):
-        self.source(MARATHON + ONE_HOST + SERVICE % ("other", ENDPOINT) + """
+        self.source(MARATHON + ONE_HOST + SERVICE % ("other", f'split({ENDPOINT}, ":")[0]') + """
             service masters {
               image = std.debian.image, on = ops, cpus = 1, memory = 1GiB, provides = "mesos-master"
               output zk = "zk://ops1:2181/mesos"

@@ -142,6 +142,11 @@ class AppData(Plan):
         self.assert_guarded("nomad:/srv/files", ("cow1", "cow2"))
         self.assert_guarded("nomad:db/rows", ("db { on = nomad", "db { on = k8s"), code="HERD7052")
 
+    def test_a_job_with_the_same_mount_does_not_hide_a_rename(self):
+        job = 'job dump { on = nomad, image = std.debian.base, schedule = "manual", mounts { "/files" = files } }'
+        self.start_from(("app wiki {", job + "\napp wiki {"))
+        self.assert_guarded("nomad:/srv/files", ("app wiki", "app docs"), ("cow1", "cow2"))
+
     def test_another_namespace(self):
         self.start_from(("db { on = nomad", "db { on = k8s"))
         self.assert_guarded("k8s:db/rows", ('"shop"', '"store"'), code="HERD7052")

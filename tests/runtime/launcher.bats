@@ -112,6 +112,8 @@ check_successor() { # MOUNT_OF_THE_UNDECLARED_APP STATUS CHANGES TEXT
     old/rows,/data,rw  | 1 | | which remains in old/rows
     /srv/web,/data,rw  | 0 | add db 2 |
     old/rows,/other,rw | 0 | add db 2 |
+    /srv/new,/data,rw  | 0 | add db 2 |
+    /srv/new,/data,rw,cow1 | 1 | | which remains in /srv/new on cow1
 END
 }
 

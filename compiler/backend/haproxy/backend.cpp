@@ -59,6 +59,36 @@ artifact::Lines render_peers(const model::Model& model, model::ProxyView proxy) 
   return lines;
 }
 
+bool has_listener(model::ProxyView proxy, const std::string& pattern) {
+  return std::ranges::any_of(proxy.route(), [&](const auto& entry) {
+    const auto patterns = topology::patterns_of(entry.first, entry.second);
+    return std::ranges::count(patterns, pattern, &topology::RoutePattern::text) > 0;
+  });
+}
+
+/// Reports each listener of a proxy of the old revision that closes while running clients use it as the
+/// address of an app.
+void check_closed_app_addresses(const backend::PlanContext& context, model::DeclId old_proxy) {
+  const auto &before = context.before.model, &after = context.after.model;
+  const auto* proxy = topology::find_by_name(after, schema::BlockType::proxy, before[old_proxy].name);
+  if (proxy == nullptr) return;
+  for (const auto& [pattern, uses] : backend::app_listeners_of(before, old_proxy)) {
+    if (has_listener(model::ProxyView(*proxy), pattern)) continue;
+    for (const auto& use : uses) {
+      const auto* client = topology::find_by_name(after, before[use.from].kind, before[use.from].name);
+      const auto* app = topology::find_by_name(after, schema::BlockType::app, before[use.to].name);
+      if (client == nullptr || app == nullptr) continue;
+      context.sink
+          .report(catalog::renamed_routed_port, model::AppView(*app).ports()[use.port].span(),
+                  fmt::format("the address of `{}`", app->path), client->path)
+          .with_hint(
+              fmt::format("running clients, and a rollback, use port {}; keep it for one deployment with "
+                          "`route \"{}\" {{ to = {}.ports.{} }}`",
+                          pattern.substr(1), pattern, app->path, use.port));
+    }
+  }
+}
+
 }  // namespace
 
 void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink) {
@@ -69,6 +99,7 @@ void check(const model::Model& model, const backend::Engines& engines, Diagnosti
 
 void check_renamed_ports(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
+  for (const auto id : before.of_kind(schema::BlockType::proxy)) check_closed_app_addresses(context, id);
   for (const auto proxy : model::all<model::ProxyView>(after)) {
     const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, proxy->name);
     if (old_proxy == nullptr) continue;

@@ -139,13 +139,16 @@ class LauncherPlanner {
     const bool has_started = std::ranges::any_of(
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
-    const auto is_declared = [&](const model::Relocation& one) {
-      return one.action == model::Relocation::Action::leave &&
-             std::ranges::count(one.from, from.name, &model::DataLocation::host) > 0;
-    };
-    // HERD7052 compares the locations, if the deployed source is known.
-    if ((stops || !has_started) && std::ranges::none_of(scope_.intent.relocations, is_declared)) {
-      draft_.guard_data("", to.workloads.at(name).volumes,
+    // HERD7052 also compares the locations, if the deployed source is known.
+    auto volumes = to.workloads.at(name).volumes;
+    for (const auto& relocation : scope_.intent.relocations) {
+      if (relocation.action == model::Relocation::Action::leave &&
+          std::ranges::count(relocation.from, from.name, &model::DataLocation::host) > 0) {
+        volumes.erase(relocation.volume);
+      }
+    }
+    if ((stops || !has_started) && !volumes.empty()) {
+      draft_.guard_data("", volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));
     }
     if (stops) launch(to);  // it waits until the successor is healthy, even if that is up to date

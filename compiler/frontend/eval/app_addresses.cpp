@@ -104,35 +104,57 @@ class AppAddressFinder {
 
   // Proxies
 
+  /// Prefers the service port, so that a further route to the app does not move its clients.
   std::optional<ProxyListener> find_listener() {
     if (port_.protocol() == "udp") return std::nullopt;
-    for (const auto proxy : declared(schema::BlockType::proxy)) {
-      if (auto listener = listener_of(proxy)) return listener;
+    const auto proxies = declared(schema::BlockType::proxy);
+    for (const auto proxy : proxies) {
+      if (auto listener = service_port_of(proxy)) return listener;
+    }
+    for (const auto proxy : proxies) {
+      if (auto listener = plain_route_of(proxy)) return listener;
     }
     return std::nullopt;
   }
 
-  /// A `route ":PORT"` replaces the listener of `service_ports`; see backend/haproxy/service_ports.cpp.
-  std::optional<ProxyListener> listener_of(DeclId proxy) {
-    const auto value_of = [](model::View view) { return view ? *view.raw() : Value{}; };
+  static Value value_of(model::View view) { return view ? *view.raw() : Value{}; }
+
+  bool leads_to_port(model::RouteView route) const {
     const auto is_own = [&](model::PortView port) { return port->owner == app_ && port->key == port_->key; };
+    return std::ranges::any_of(topology::ports_of(route), is_own);
+  }
+
+  /// A `route ":PORT"` replaces the listener of `service_ports`; see backend/haproxy/service_ports.cpp.
+  std::optional<ProxyListener> service_port_of(DeclId proxy) {
+    if (!port_.service()) return std::nullopt;
+    const auto number = *port_.service();
     const auto routes = field_of(proxy, schema::field::proxy::route);
-    bool is_service_port_taken = false;
     for (const auto& [label, route] : model::MapView<model::RouteView>(routes)) {
-      for (const auto& pattern : topology::patterns_of(label, route)) {
-        if (pattern.port == 0) continue;
-        if (std::ranges::any_of(topology::ports_of(route), is_own)) {
-          return ProxyListener{proxy, pattern.port, value_of(route.allow_from())};
-        }
-        is_service_port_taken |= port_.service() == pattern.port;
+      if (std::ranges::count(topology::patterns_of(label, route), number, &topology::RoutePattern::port) ==
+          0) {
+        continue;
       }
+      if (!leads_to_port(route)) return std::nullopt;
+      return ProxyListener{proxy, number, value_of(route.allow_from())};
     }
 
     const auto service_ports = field_of(proxy, schema::field::proxy::service_ports);
     const model::ServicePortsView selection(service_ports);
-    if (!selection || !port_.service() || is_service_port_taken) return std::nullopt;
+    if (!selection) return std::nullopt;
     if (selection.apps() && std::ranges::count(selection.apps().to_vector(), app_) == 0) return std::nullopt;
-    return ProxyListener{proxy, *port_.service(), value_of(selection.allow_from())};
+    return ProxyListener{proxy, number, value_of(selection.allow_from())};
+  }
+
+  /// Finds a `route ":PORT"` that leads nowhere else, and asks for no password.
+  std::optional<ProxyListener> plain_route_of(DeclId proxy) {
+    const auto routes = field_of(proxy, schema::field::proxy::route);
+    for (const auto& [label, route] : model::MapView<model::RouteView>(routes)) {
+      if (!leads_to_port(route) || topology::targets_of(route).size() > 1 || route.auth()) continue;
+      for (const auto& pattern : topology::patterns_of(label, route)) {
+        if (pattern.port != 0) return ProxyListener{proxy, pattern.port, value_of(route.allow_from())};
+      }
+    }
+    return std::nullopt;
   }
 
   std::vector<std::string> addresses_of(DeclId proxy) {

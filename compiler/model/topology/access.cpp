@@ -211,6 +211,13 @@ class MatrixBuilder {
     }
   }
 
+  /// Grants the listener of a proxy, if `use` is one of the address of an app.
+  void grant_app_address(const model::AddressUse& use) {
+    const auto address = model_.app_addresses.find({use.to, use.port});
+    if (address == model_.app_addresses.end()) return;
+    for (const auto& endpoint : address->second.endpoints) grant_endpoints(endpoint, use.span);
+  }
+
   /// A scheduler chooses the hosts and the ports of its tasks.
   void grant_agents(Span span) {
     if (!agent_addresses_.empty()) grant_socket("(agents):*", {}, {.addresses = agent_addresses_}, span);
@@ -245,6 +252,7 @@ class MatrixBuilder {
     for (const auto reader : readers) {
       for (const auto* use : uses_[reader]) {
         if (!use->port.empty()) grant_port(use->to, use->port, use->span);
+        grant_app_address(*use);
         targets.emplace(use->to, use->span);
       }
     }

@@ -38,7 +38,8 @@ constexpr std::string_view applied_fields =
     " adopts after after_start aliases args before capabilities cmd config ensemble entrypoint env "
     "extra_hosts group health host_links hostname "
     "image init instances labels links log memory mounts name network on pids ports read_only replication "
-    "restart secrets settings shm_size stop_signal stop_timeout swap sysctls tmpfs ulimits user workdir ";
+    "restart secret_env secrets settings shm_size stop_signal stop_timeout swap sysctls tmpfs ulimits user "
+    "workdir ";
 
 /// Formats a line of run.sh.
 std::string command(const std::vector<std::string>& words) {
