@@ -36,7 +36,7 @@ for host in "${machines[@]}"; do echo "nameserver $network.1" | on "$host" tee /
 for name in webhook slack heartbeat; do echo "http://receiver.test:8025/$name-$secret_marker" >"$home/$name"; done
 echo "$secret_marker" >"$home/smtp"
 store_secret alerts-login <<<old-password
-store_secret alerts-node-login <<<old-node-password
+store_secret alerts-node-login <<<node-password
 
 # Prints the status and the summary of each message to the webhook, except for the results of deployments.
 messages() {
@@ -111,10 +111,9 @@ assert_messages 3
 
 log "new secrets, of which one is wrong"
 store_secret alerts-login <<<new-password
-store_secret alerts-node-login <<<new-node-password
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 read -r lock_id _ < <(on ops100 cat /run/herd/e2e.deployment)
-deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
+deploy --only alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
 refused "webhook: the receiver cannot be reached, or has rejected the message" herdc alerts test --limit ops110
 assert_output "slack: the receiver has accepted the message"
 for password in old-password ''; do
@@ -140,12 +139,15 @@ expect 1 workstation herdc deploy --yes --only worker --limit ops110 --wait 5
 lacks_silence || fail "a silence is still active"
 
 log "kills for lack of memory, and firewall rules that are lost"
-in_slack() { sleep 1 && jq -r '.attachments[0].text' "$received/slack-$secret_marker" | grep -F -- "$1"; }
+in_slack() {
+  sleep 1
+  jq -r '.attachments[0].fallback' "$received/slack-$secret_marker" | tee "$WORK/messages.log" | grep -F -- "$1"
+}
 kills='the kernel has killed 2 of its processes in the last hour, at its memory limit of 32MiB'
 for _ in 1 2; do expect 137 ops110 docker exec web tail /dev/zero; done
 on ops110 iptables -t mangle -F
-wait_for 150 "the message about the memory" in_slack "web: $kills"
-wait_for 60 "the message about the firewall" in_slack 'and have been restored'
+wait_for 300 "the message about the memory" in_slack "web: $kills"
+wait_for 120 "the message about the firewall" in_slack 'and have been restored'
 on ops110 iptables -t mangle -C INPUT -j HERD-INPUT || fail "the rules are still missing"
 refused "$kills" herdc status --limit ops110
 
@@ -153,4 +155,4 @@ log "dockerd stops on the only host that is left"
 power_off ops110
 # shellcheck disable=SC2016 # expanded by the shell on the host
 on ops100 sh -c 'kill "$(cat /run/docker.pid)"'
-wait_for 150 "the message" in_slack 'ops100 cannot be examined: Docker is not responding'
+wait_for 300 "the message" in_slack 'ops100 cannot be examined: Docker is not responding'

@@ -2,7 +2,7 @@
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
 
 # A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad, and those of the
-# alerts, which all restart Alertmanager, by light/alerts.
+# alerts, which all restart Alertmanager, by light/alerts. Their exporter is the component `node` below.
 covered=(
   backup:{ca,credentials,key} etcd:ca_key nginx:deploy_key postgres:{password,roles} prometheus:{password,password}
   valkey:password nomad:{ca,client-tls,gossip-key,reader-tls,server-tls,token}
