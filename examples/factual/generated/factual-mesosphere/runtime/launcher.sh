@@ -1136,21 +1136,21 @@ find_volume_name() {
 
 declares_data() { [[ " ${!data_mounts[*]}" == *" $name:"* ]]; }
 
-is_declared_source() {
-  local row
-  for row in "${data_mounts[@]}"; do
-    [[ ${row#* * } != "$1" ]] || return 0
+# has_passed_to_another_app STORAGE: tests whether some app declares it, and the current one does not.
+has_passed_to_another_app() {
+  local key status=1
+  for key in "${!data_mounts[@]}"; do
+    [[ ${data_mounts[$key]#* * } == "$1" ]] || continue
+    [[ $key != "$name":* ]] || return 1
+    status=0
   done
-  return 1
+  return "$status"
 }
 
-# Adds the data of the current app, which is no longer declared, to $work/orphaned, unless another app has it now.
+# Adds the data of the current app, which is no longer declared, to $work/orphaned.
 add_orphaned_data() {
-  local storage path
   [[ $kind == app ]] || return 0
-  engine mounts live | select_needed_data | while IFS=$'\t' read -r storage path _; do
-    is_declared_source "$storage" || printf '%s\t%s\n' "$storage" "$path"
-  done >>"$work/orphaned"
+  engine mounts live | select_needed_data >>"$work/orphaned"
 }
 
 # Prints the names of the volumes that the current app has on this scheduler, and that nothing gives up.
@@ -1176,12 +1176,12 @@ keeps_data() {
 # Writes the data that the current app should have to $work/needed. A new app may be a renamed one, so it should have
 # that of the undeclared apps at the same paths.
 find_needed_data() {
-  local storage path
+  local storage path pin
   engine mounts live | select_needed_data >"$work/needed"
   [[ -z $exists && ! -s $work/needed ]] && declares_data || return 0
-  while IFS=$'\t' read -r storage path; do
-    if [[ -n ${data_mounts["$name:$path"]-} ]]; then
-      printf '%s\t%s\n' "$storage" "$path"
+  while IFS=$'\t' read -r storage path pin; do
+    if [[ -n ${data_mounts["$name:$path"]-} ]] && ! has_passed_to_another_app "$storage"; then
+      printf '%s\t%s\t%s\n' "$storage" "$path" "$pin"
     fi
   done <"$work/orphaned" >"$work/needed"
 }

@@ -53,7 +53,7 @@ draining=(
   work_dir
 )
 
-# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with secrets need it.
+# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with files need it.
 deployed_attribute=herd_deployed:true
 apps_require_attribute=yes
 
