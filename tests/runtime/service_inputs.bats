@@ -153,6 +153,22 @@ check_secret() { # VARIABLE VALUE MESSAGE
   assert_output "secret s cannot be the value of $1: $3"
 }
 
+@test "a kept log hides the secrets of its container, even those that have just been replaced" {
+  restore_host empty
+  docker fake image app:1
+  export HERD_SECRETS=$FAKE/secrets
+  write_file "$HERD_SECRETS/password" old-password
+  write_file "$HERD_SECRETS/key" old-key
+  write_file "$source_file" unused
+  deploy "$templates" "$with_secrets"
+
+  on_docker 'logs --timestamps *' 'echo "started with old-password and old-key"; exit'
+  write_file "$HERD_SECRETS/password" new-password
+  write_file "$HERD_SECRETS/key" new-key
+  deploy "$templates" "$with_secrets"
+  assert_equal "$(cat "$state"/logs/shop/web/*)" 'started with ******** and ********'
+}
+
 @test "a secret that Docker cannot pass unchanged is refused" {
   each_row check_secret <<'END'
     A          | a\0b  | it contains a NUL byte

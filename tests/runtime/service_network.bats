@@ -85,12 +85,24 @@ END
   assert_file "$mounted" "$(<"$names")"
 }
 
+@test "a container's change of one of herdc's lines in /etc/hosts is reported and reset" {
+  local edit
+  for edit in 's/^10.0.0.1 /10.6.6.6 /' '/^10.0.0.1 /d' d; do
+    sed "$edit" "$names" >"$mounted"
+    web --status
+    assert_status 1
+    web
+    assert_output 'update in place' 'a line is missing or changed'
+    assert_file "$mounted" "$(<"$names")"
+  done
+}
+
 @test "an /etc/hosts that the container has filled is reported and reset" {
   truncate --size=1T "$mounted"
   web --status
   assert_status 1
   web
-  assert_output 'update in place' 'the container has added more than 65536 bytes'
+  assert_output 'update in place' 'over 65536 bytes are added'
   assert_file "$mounted" "$(<"$names")"
 }
 

@@ -28,16 +28,20 @@ is_names_copy_unchanged() {
   [[ $present == "$original" ]]
 }
 
-# is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
+# is_names_copy_intact SERVICE: tests whether the mounted copy exists and has all of herdc's own lines, and the
+# container has not added too much to it.
 is_names_copy_intact() {
   local sizes
-  local file=${path_of[names]/<service>/$1}
+  local file=${path_of[names]/<service>/$1} copy=${path_of[mounted_names]/<service>/$1}
   [[ -e $file ]] || return 1
   if is_names_copy_unchanged "$1"; then
     return 0
   fi
-  sizes=$(exec stat --format=%s -- "$file" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) || return 1
-  ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
+  sizes=$(exec stat --format=%s -- "$file" "$copy" 2>/dev/null) || return 1
+  ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes)) || return 1
+
+  own_names "$file"
+  ! grep -qavxF -f <(head --bytes=16M -- "$copy" | tr -d '\0') <<<"$REPLY"
 }
 
 # set_names SERVICE TEXT: changes the file and its copy. The copy keeps the lines that the container has added.

@@ -2,8 +2,9 @@
 # Removing a container, and keeping the end of its log for `herdc logs`.
 #
 # The logs of a service are the files /var/lib/herd/logs/DEPLOYMENT/SERVICE/TIME-ID, which deploy/show_logs.sh reads.
-# Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full.
-import common/messages common/paths common/untrusted docker/answers docker/client docker/containers
+# Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full. The
+# service's secrets are hidden in it.
+import common/capture common/messages common/paths common/untrusted docker/answers docker/client docker/containers
 import host/inventory host/records
 
 readonly kept_logs_root=${layout[logs]%/*}
@@ -41,7 +42,7 @@ write_log() (
   local temporary=$directory/.new
   umask 077
   make_state_directory logs && make_directory "$directory" || return 1
-  if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
+  if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" | hide_secrets_of "$id" >"$temporary"; then
     status=1
     : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
@@ -52,6 +53,18 @@ write_log() (
 # print_log_to_keep ID: prints the last lines of a log, or the reason why it cannot be read.
 print_log_to_keep() {
   docker_within "$max_log_seconds" logs --timestamps --tail="$max_log_lines" "$1" 2>&1 </dev/null || true
+}
+
+# hide_secrets_of ID: copies the standard input without any version of the secrets of a container's service.
+hide_secrets_of() {
+  local service=${service_of[$1]}
+  local files=${path_of[secrets]/<service>/$service} variables=${path_of[env-secrets]/<service>/$service}
+  add_secret_lines {"$files","$variables"}{,.next,.prev,.aside,.surge}/*
+  if has_secret_lines; then
+    forward_log
+  else
+    cat
+  fi
 }
 
 # log_time_of ID: returns in REPLY the time that orders a log among the others. A surge container is removed after the
