@@ -32,7 +32,7 @@ herdc_layer(frontend/load INCLUDES syntax validation)
 herdc_layer(frontend/resolve INCLUDES load)
 
 herdc_library(eval)
-herdc_layer(frontend/eval FOLDERS builtins INCLUDES resolve lock artifact)
+herdc_layer(frontend/eval FOLDERS builtins INCLUDES topology resolve lock artifact)
 herdc_layer(frontend/lower INCLUDES eval)
 
 herdc_library(checks)

@@ -64,18 +64,22 @@ class AppClientCheck {
         .with_hint("give the port a `service` number, and add `service_ports {}` to a proxy");
   }
 
+  bool uses_mesos(const Declaration& declaration) const {
+    return model::engine_with(model_, declaration, &schema::EngineTraits::uses_mesos) != nullptr;
+  }
+
   /// Returns the hosts of the cluster that can run the client.
   std::vector<HostId> declared_hosts() const {
     auto hosts = model_.hosts_of(model_.id_of(client_));
-    if (const auto app = model::as<AppView>(client_); app && model::runs_on(model_, client_, "marathon")) {
+    const auto app = model::as<AppView>(client_);
+    if (app && uses_mesos(client_)) {
       topology::AppAgents agents(model_);
       for (const auto* agent : agents.of(app)) hosts.push_back(agent->host);
     }
     for (const auto pool : all<model::SlavesView>(model_)) {
       const bool is_of_scheduler = pool.masters() && contains(model::schedulers_of(client_), *pool.masters());
-      const bool is_of_chronos =
-          model::runs_on(model_, client_, "chronos") && model::runs_on(model_, *pool, "marathon");
-      if (is_of_scheduler || is_of_chronos) {
+      const bool is_of_mesos_job = !app && uses_mesos(client_) && uses_mesos(*pool);
+      if (is_of_scheduler || is_of_mesos_job) {
         std::ranges::copy(model_.hosts_of(model_.id_of(*pool)), std::back_inserter(hosts));
       }
     }

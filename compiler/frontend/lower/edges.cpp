@@ -47,10 +47,11 @@ bool configures_process(schema::FieldId field) {
 
 /// Returns whether the field can make a container connect to an address.
 bool can_hold_address(schema::FieldId field) {
-  constexpr auto names =
-      std::to_array<std::string_view>({"drift_check", "leader_check", "extra_hosts", "dns", "route", "tls",
-                                       "haproxy", "cmd", "health_checks", "marathon", "nomad", "kubernetes"});
-  return configures_process(field) || std::ranges::count(names, schema::info(field).name) > 0;
+  constexpr auto names = std::to_array<std::string_view>({"drift_check", "leader_check", "extra_hosts", "dns",
+                                                          "route", "tls", "haproxy", "cmd", "health_checks"});
+  const auto name = schema::info(field).name;
+  const bool is_raw_block = schema::traits_of(name).name == name;  // of a scheduler
+  return configures_process(field) || is_raw_block || std::ranges::count(names, name) > 0;
 }
 
 /// Reading a value orders only what runs on hosts. On a scheduler, it would make one job trigger another.
