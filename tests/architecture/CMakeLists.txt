@@ -1,6 +1,6 @@
 set(layers Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layers.py)
 herdc_test(architecture/layers COMMAND ${layers} ${CMAKE_SOURCE_DIR})
-herdc_test(architecture/layers_finds_mistakes SET extended COMMAND ${layers} --try ${CMAKE_SOURCE_DIR})
+herdc_test(architecture/layers_finds_mistakes SET sweep COMMAND ${layers} --try ${CMAKE_SOURCE_DIR})
 set(modules Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/modules.py)
 herdc_test(architecture/modules COMMAND ${modules} ${CMAKE_SOURCE_DIR})
 herdc_test(architecture/modules_finds_mistakes COMMAND ${modules} --try ${CMAKE_SOURCE_DIR})

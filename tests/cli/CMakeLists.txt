@@ -64,7 +64,6 @@ herdc_cli_tests(
   lineage
   lock
   logs
-  many_apps
   marathon_apps
   members
   networking
@@ -120,5 +119,6 @@ herdc_cli_tests(
   evil
   fixes
   hostile
+  many_apps
   plan_literals
   recordings)

@@ -11,7 +11,7 @@ target_link_libraries(json_to_yaml PRIVATE herdc_artifact herdc_options)
 herdc_test(integration/yaml_printer SET extended NEEDS json_to_yaml
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/yaml_printer.py $<TARGET_FILE:json_to_yaml>)
 
-herdc_test(integration/alerts SET extended NEEDS herdc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/alerts.py)
+herdc_test(integration/alerts SET sweep NEEDS herdc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/alerts.py)
 herdc_integration_test(determinism SET extended)
 herdc_integration_test(dns_zones SET extended)
 herdc_integration_test(examples SET extended)

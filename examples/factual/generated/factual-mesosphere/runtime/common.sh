@@ -132,6 +132,8 @@ add_secret_lines() {
   sort_longest_first secret_lines
 }
 
+has_secret_lines() { ((${#secret_lines[@]} > 0)); }
+
 # redact TEXT: returns the text without the secrets in REPLY.
 redact() {
   local secret

@@ -1985,16 +1985,20 @@ is_names_copy_unchanged() {
   [[ $present == "$original" ]]
 }
 
-# is_names_copy_intact SERVICE: tests whether the mounted copy exists, and the container has not added too much to it.
+# is_names_copy_intact SERVICE: tests whether the mounted copy exists and has all of herdc's own lines, and the
+# container has not added too much to it.
 is_names_copy_intact() {
   local sizes
-  local file=${path_of[names]/<service>/$1}
+  local file=${path_of[names]/<service>/$1} copy=${path_of[mounted_names]/<service>/$1}
   [[ -e $file ]] || return 1
   if is_names_copy_unchanged "$1"; then
     return 0
   fi
-  sizes=$(exec stat --format=%s -- "$file" "${path_of[mounted_names]/<service>/$1}" 2>/dev/null) || return 1
-  ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes))
+  sizes=$(exec stat --format=%s -- "$file" "$copy" 2>/dev/null) || return 1
+  ((${sizes#*$'\n'} <= ${sizes%$'\n'*} + max_added_names_bytes)) || return 1
+
+  own_names "$file"
+  ! grep -qavxF -f <(head --bytes=16M -- "$copy" | tr -d '\0') <<<"$REPLY"
 }
 
 # set_names SERVICE TEXT: changes the file and its copy. The copy keeps the lines that the container has added.
@@ -2280,8 +2284,9 @@ add_runtime_file host/removal.sh <<'END_OF_RUNTIME_FILE'
 # Removing a container, and keeping the end of its log for `herdc logs`.
 #
 # The logs of a service are the files /var/lib/herd/logs/DEPLOYMENT/SERVICE/TIME-ID, which deploy/show_logs.sh reads.
-# Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full.
-import common/messages common/paths common/untrusted docker/answers docker/client docker/containers
+# Each has the output of `docker logs --timestamps`, including its errors, and is empty if the disk was full. The
+# service's secrets are hidden in it.
+import common/capture common/messages common/paths common/untrusted docker/answers docker/client docker/containers
 import host/inventory host/records
 
 readonly kept_logs_root=${layout[logs]%/*}
@@ -2319,7 +2324,7 @@ write_log() (
   local temporary=$directory/.new
   umask 077
   make_state_directory logs && make_directory "$directory" || return 1
-  if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
+  if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" | hide_secrets_of "$id" >"$temporary"; then
     status=1
     : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
@@ -2330,6 +2335,18 @@ write_log() (
 # print_log_to_keep ID: prints the last lines of a log, or the reason why it cannot be read.
 print_log_to_keep() {
   docker_within "$max_log_seconds" logs --timestamps --tail="$max_log_lines" "$1" 2>&1 </dev/null || true
+}
+
+# hide_secrets_of ID: copies the standard input without any version of the secrets of a container's service.
+hide_secrets_of() {
+  local service=${service_of[$1]}
+  local files=${path_of[secrets]/<service>/$service} variables=${path_of[env-secrets]/<service>/$service}
+  add_secret_lines {"$files","$variables"}{,.next,.prev,.aside,.surge}/*
+  if has_secret_lines; then
+    forward_log
+  else
+    cat
+  fi
 }
 
 # log_time_of ID: returns in REPLY the time that orders a log among the others. A surge container is removed after the

@@ -4206,7 +4206,7 @@ find_names_drift() {
     present=$REPLY
     if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
       ! is_names_copy_intact "$service"; then
-      add_change "/etc/hosts: missing, or the container has added more than $max_added_names_bytes bytes -> reset"
+      add_change "/etc/hosts: a line is missing or changed, or over $max_added_names_bytes bytes are added -> reset"
     fi
   fi
   names_text "${host_entries[@]}"
