@@ -97,8 +97,9 @@ class EntryCollector {
       return "a directory has the same name";
     }
     for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
-      if (earlier.contains(path.substr(0, slash)))
+      if (earlier.contains(path.substr(0, slash))) {
         return fmt::format("`{}` is a file", target.substr(0, slash));
+      }
     }
     return "";
   }

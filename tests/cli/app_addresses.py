@@ -58,7 +58,8 @@ class AppAddresses(Case):
                        'to = api.ports.%s, mode = "http", auth = users'):
             proxy = ONE_HOST.replace("{}", f'{{}}, route ":9000" {{ {fields} }}')
             self.assert_value(ENDPOINT, "10.0.0.1:10000", others + proxy % "http")
-            self.assert_error("HERD4221", "no service port", others + proxy % "admin" + APP % "api.ports.admin.endpoint")
+            self.assert_error("HERD4221", "no service port",
+                              others + proxy % "admin" + APP % "api.ports.admin.endpoint")
 
     def test_a_plan_warns_of_an_address_that_closes(self):
         self.source(MARATHON + ONE_HOST + APP % ENDPOINT)
@@ -88,8 +89,8 @@ class AppAddresses(Case):
         self.assert_error("HERD4221", "no common address", client + TWO_HOSTS)
         self.assert_error("HERD4221", "add `api` to its `apps`",
                           client + other_app + ONE_HOST.replace("{}", "{ apps = [other-api] }"))
-        self.assert_error("HERD4221", "no proxy forwards its service port 10000 to it",
-                          client + other_app + ONE_HOST.replace("{}", '{}, route ":10000" { to = other-api.ports.http }'))
+        taken = ONE_HOST.replace("{}", '{}, route ":10000" { to = other-api.ports.http }')
+        self.assert_error("HERD4221", "no proxy forwards its service port 10000 to it", client + other_app + taken)
         self.assert_error("HERD4221", "it has no service port", MARATHON + ONE_HOST + APP % "api.ports.admin.endpoint")
         self.assert_error("HERD4221", "UDP", MARATHON + ONE_HOST + APP % "resolver.ports.dns.endpoint" +
                           'app resolver from small { ports { dns = { protocol = "udp", service = 10053 } } }\n')

@@ -76,7 +76,8 @@ class AppConfig(Case):
                          [("/etc/web/hook", "RO"), ("/etc/web/web.conf", "RO"), ("/etc/motd", "RO")])
 
     def test_a_changed_file_or_mode_replaces_the_tasks(self):
-        changes = (lambda: self.write("conf/web.conf", "workers 2\n"), lambda: (self.directory / "conf/hook").chmod(0o644))
+        changes = (lambda: self.write("conf/web.conf", "workers 2\n"),
+                   lambda: (self.directory / "conf/hook").chmod(0o644))
         for name, scheduler in SCHEDULERS.items():
             for change in changes:
                 with self.subTest(name):

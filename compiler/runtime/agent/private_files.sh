@@ -100,8 +100,8 @@ read_app_files() {
     permissions=${app_files[i + 3]} hosts=${app_files[i + 4]}
     is_selected_entry "$app" "$hosts" || continue
     [[ -f $tree/apps/$app$path ]] || abort "$could_not_run" "$tree/apps/$app$path is missing; run \`herdc build\`"
-    private_sources[apps/$app/config/$digest$path]=$tree/apps/$app$path
-    config_modes[apps/$app/config/$digest$path]=$permissions
+    private_sources["apps/$app/config/$digest$path"]=$tree/apps/$app$path
+    config_modes["apps/$app/config/$digest$path"]=$permissions
   done
 }
 

@@ -58,7 +58,7 @@ print_log_to_keep() {
 # hide_secrets_of ID: copies the standard input without any version of the secrets of a container's service.
 hide_secrets_of() {
   local service=${service_of[$1]}
-  local files=${path_of[secrets]/<service>/$service} variables=${path_of[env-secrets]/<service>/$service}
+  local files=${path_of[secrets]/<service>/$service} variables=${path_of["env-secrets"]/<service>/$service}
   add_secret_lines {"$files","$variables"}{,.next,.prev,.aside,.surge}/*
   if has_secret_lines; then
     forward_log

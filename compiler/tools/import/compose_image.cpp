@@ -63,8 +63,9 @@ Block& add_build(ComposeContext& context, const std::string& service, const Inpu
 Name declare_build_secret(ComposeContext& context, const Input& secret, const std::string& use) {
   const auto path = secret["file"].text(), variable = secret["environment"].text();
   const auto key = fmt::format("build {} {} {}", secret.key(), path, variable);
-  if (const auto known = context.secret_files.find(key); known != context.secret_files.end())
+  if (const auto known = context.secret_files.find(key); known != context.secret_files.end()) {
     return known->second;
+  }
 
   auto& block = context.draft.add("secret", secret.key());
   context.secret_files.emplace(key, block.name);

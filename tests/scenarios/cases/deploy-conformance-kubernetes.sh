@@ -35,7 +35,9 @@ assert_equal "the spread of web" kubernetes.io/hostname "$(kube get deployment w
   'jsonpath={..podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm.topologyKey}')"
 
 log "an earlier ConfigMap stays for as long as a revision mounts it"
-config_maps() { kube get configmaps --selector app.kubernetes.io/name=web --output json | jq -r '.items[].metadata.name'; }
+config_maps() {
+  kube get configmaps --selector app.kubernetes.io/name=web --output json | jq -r '.items[].metadata.name'
+}
 revisions() { kube get replicasets --selector app.kubernetes.io/name=web --output json; }
 mounted_maps() { revisions | jq -r '[.. | .configMap?.name? | values] | unique[]'; }
 assert_equal "the ConfigMaps of web" "$(mounted_maps)" "$(config_maps)"
