@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
 #include "compiler/support/base/hash.h"
@@ -24,9 +25,15 @@ std::string_view is_https(const Proxy& proxy) {
   return proxy.trusted_proxies.empty() ? "{ ssl_fc }" : "{ req.hdr(x-forwarded-proto,1) -i https }";
 }
 
-void add_allow_list(Lines& lines, const Route& route) {
+void add_allow_list(Lines& lines, const Proxy& proxy, const Route& route) {
   const auto networks = route.source.allow_from();
-  for (const auto network : networks) lines.add("  acl allowed src " + word(*network), network.span());
+  for (const auto network : networks) {
+    if (route.http) {
+      add_client_acl(lines, proxy, "allowed", {*network, network.span()});
+    } else {
+      lines.add("  acl allowed src " + word(*network), network.span());
+    }
+  }
   if (!networks.empty()) {
     lines.add(route.http ? "  http-request deny deny_status 403 unless allowed"
                          : "  tcp-request content reject unless allowed",
@@ -43,11 +50,8 @@ void add_rate_limit(Lines& all, const Proxy& proxy, const Route& route) {
                         config_time(*limit.per()), counter),
             limit.per().span());
   if (route.http && !proxy.trusted_proxies.empty()) {
-    for (const auto& network : proxy.trusted_proxies) {
-      lines.add("  acl trusted_proxy src " + word(network.text), network.span);
-    }
-    lines.add("  http-request track-sc0 req.hdr_ip(x-forwarded-for,-1) if trusted_proxy",
-              proxy.trusted_proxies_span);
+    // If that is no address, the next rule counts the request for its sender.
+    lines.add("  http-request track-sc0 var(txn.client)", proxy.trusted_proxies_span);
   }
   lines.add(route.http ? "  http-request track-sc0 src" : "  tcp-request content track-sc0 src");
   lines.add(fmt::format("  {} if {{ sc_{}(0) gt {} }}",
@@ -73,14 +77,14 @@ void add_authentication(Lines& lines, const Route& route) {
   lines.add("  http-request del-header Authorization", route.users->span);
 }
 
-void add_maintenance(Lines& all, model::MaintenanceView maintenance) {
+void add_maintenance(Lines& all, const Proxy& proxy, model::MaintenanceView maintenance) {
   if (!maintenance.enabled().is_true()) return;
   constexpr auto notice =
       "<!doctype html><title>Maintenance</title><p>This site is down for maintenance. Please try again "
       "later.";
   Lines lines(maintenance.span());
   for (const auto network : maintenance.allow_from()) {
-    lines.add("  acl maintainer src " + word(*network), network.span());
+    add_client_acl(lines, proxy, "maintainer", {*network, network.span()});
   }
   std::string page;  // Adjacent strings form one word, and `\n` between them is a line break.
   for (const auto& line : split(replace_all(maintenance.page().value_or(notice), "\r", ""), "\n")) {
@@ -356,10 +360,10 @@ void add_backend(Lines& all, const Proxy& proxy, const Route& route) {
   if (!route.http) lines.add("  mode tcp");
   add_hsts(lines, proxy, source.hsts());
   add_headers(lines, "http-after-response", source.response_headers());
-  add_allow_list(lines, route);
+  add_allow_list(lines, proxy, route);
   add_rate_limit(lines, proxy, route);
   add_https_redirect(lines, proxy, route);
-  add_maintenance(lines, source.maintenance());
+  add_maintenance(lines, proxy, source.maintenance());
   add_authentication(lines, route);
   add_rewrites(lines, route);
   add_headers(lines, "http-request", source.request_headers());

@@ -90,6 +90,7 @@ void add_http_rules(Lines& lines, const Proxy& proxy) {
   add_header_limit(lines, proxy);
   add_host_rules(lines);
   add_forwarding_rules(lines, proxy);
+  add_client_lookup(lines, proxy);
 }
 
 /// Adds the frontend for a port of `route`.

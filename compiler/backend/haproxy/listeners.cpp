@@ -2,15 +2,69 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <set>
 
 #include "compiler/backend/haproxy/sections.h"
+#include "compiler/model/topology/networks.h"
 
 namespace herdc::haproxy {
 namespace {
 
 // HAProxy's HTX format stores the length of a header value in 20 bits.
 constexpr std::int64_t smallest_header_limit = 1 << 10, largest_header_limit = 1 << 20;
+
+// The host itself, and the networks that Docker assigns first. Local containers have such an address.
+// Source: `default-address-pools` in the documentation of dockerd.
+constexpr std::string_view local_networks = "127.0.0.0/8 ::1 172.16.0.0/12";
+
+// HAProxy reads at most 64 words of a line (MAX_LINE_ARGS).
+constexpr std::size_t networks_per_line = 8;
+
+// How many trusted proxies a request may have passed. HAProxy has no loops.
+constexpr int max_trusted_hops = 3;
+
+ClusterNetworks networks_of_group(const model::Model& model, const model::Declaration& group) {
+  ClusterNetworks result;
+  for (const auto* field : {"address", "public_address"}) {
+    if (const auto id = schema::find_field(group.kind, field)) {
+      result.origins.push_back(model::field_span(group, *id));
+    }
+  }
+  std::set<std::string> ipv4, ipv6;
+  for (const auto id : model::host_list(group)) {
+    const auto& host = model.hosts[*id];
+    result.origins.insert(result.origins.end(), {host.span, id.span()});
+    for (const auto& address : {host.address, host.public_address}) {
+      if (address.empty()) continue;
+      (address.find(':') == std::string::npos ? ipv4 : ipv6).insert(address);
+    }
+  }
+  result.networks = topology::cidr_blocks(ipv4);
+  result.networks.insert(result.networks.end(), ipv6.begin(), ipv6.end());
+  return result;
+}
+
+std::vector<ClusterNetworks> networks_of_cluster(const model::Model& model) {
+  std::vector<ClusterNetworks> result;
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+    for (const auto group : model::valid_of_kind(model, kind)) {
+      result.push_back(networks_of_group(model, model[group]));
+    }
+  }
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::kubernetes)) {
+    const auto nodes = model::KubernetesView(model[id]).nodes();
+    std::set<std::string> addresses;
+    std::vector origins = {nodes.span()};
+    for (const auto node : nodes) {
+      addresses.insert(*node);
+      origins.push_back(node.span());
+    }
+    result.push_back({topology::cidr_blocks(addresses), std::move(origins)});
+  }
+  return result;
+}
 
 /// Returns the networks of a list, and reports a list that is set but empty.
 std::vector<SpannedString> nonempty_networks(model::ListView<model::Typed<std::string>> list,
@@ -32,26 +86,50 @@ void check_ipv6_network(model::ProxyView declaration, Span span, DiagnosticSink&
           "set `network = \"host\"`; on a bridge network, all IPv6 clients would have Docker's address");
 }
 
-void add_source_acl(artifact::Lines& lines, std::string_view name, const std::vector<SpannedString>& networks,
-                    Span user = {}) {
+void add_source_acl(artifact::Lines& lines, std::string_view name,
+                    const std::vector<SpannedString>& networks) {
   for (const auto& network : networks) {
-    lines.add(fmt::format("  acl {} src {}", name, word(network.text)), {network.span, user});
+    lines.add(fmt::format("  acl {} src {}", name, word(network.text)), network.span);
   }
 }
 
+void add_unlimited_clients(artifact::Lines& lines, const Proxy& proxy) {
+  lines.add(fmt::format("  acl unlimited src {}", local_networks));
+  for (const auto& [networks, origins] : proxy.listeners.cluster) {
+    for (std::size_t first = 0; first < networks.size(); first += networks_per_line) {
+      std::string line = "  acl unlimited src";
+      for (auto i = first; i < std::min(first + networks_per_line, networks.size()); ++i) {
+        line += " " + word(networks[i]);
+      }
+      lines.add(line, origins);
+    }
+  }
+  add_source_acl(lines, "unlimited", proxy.trusted_proxies);
+}
+
+/// Idle connections count against `maxconn`, so one client without a limit could stall the proxy. The default
+/// is generous, because an address can stand for a whole office.
 void add_client_limit(artifact::Lines& lines, const Proxy& proxy) {
-  const auto& limit = *proxy.listeners.client_connections;
-  const bool relayed = !proxy.listeners.proxy_protocol.empty();
-  add_source_acl(lines, "unlimited", proxy.trusted_proxies, limit.span);
-  const auto add_rules = [&](std::string_view stage, std::string exempt) {
-    if (!proxy.trusted_proxies.empty()) exempt += " !unlimited";
-    lines.add(fmt::format("  tcp-request {0} track-sc2 src table limit:clients{1}{2}\n"
-                          "  tcp-request {0} reject if {{ sc2_conn_cur gt {3} }}",
-                          stage, exempt.empty() ? "" : " if", exempt, limit.value),
-              {limit.span, proxy.trusted_proxies_span, proxy.listeners.proxy_protocol_span});
+  const auto& configured = proxy.listeners.client_connections;
+  const auto limit = configured ? configured->value : (proxy.connections + 1) / 2;
+  auto origins = configured ? std::vector{configured->span} : proxy.memory_spans;
+  origins.push_back(proxy.listeners.proxy_protocol_span);
+
+  lines.add("  # Limit the connections of each client, other than the cluster and `trusted_proxies`.");
+  add_unlimited_clients(lines, proxy);
+  const auto add_rules = [&](std::string_view stage, std::string_view condition) {
+    // An IPv6 client can choose any address of its /64.
+    lines.add(fmt::format("  tcp-request {0} track-sc2 src,ipmask(32,64) table limit:clients if {1}\n"
+                          "  tcp-request {0} reject if {{ sc2_conn_cur gt {2} }}",
+                          stage, condition, limit),
+              origins);
   };
-  add_rules("connection", relayed ? " !sends_proxy_header" : "");
-  if (relayed) add_rules("session", "");  // only now is the address from the PROXY header known
+  if (proxy.listeners.proxy_protocol.empty()) {
+    add_rules("connection", "!unlimited");
+  } else {
+    add_rules("connection", "!sends_proxy_header !unlimited");
+    add_rules("session", "!unlimited");  // only now is the address from the PROXY header known
+  }
 }
 
 void add_stats(artifact::Lines& all, const Proxy& proxy, const Stats& stats) {
@@ -59,8 +137,13 @@ void add_stats(artifact::Lines& all, const Proxy& proxy, const Stats& stats) {
   lines.add("").add("frontend stats");
   add_bind_lines(lines, proxy, stats.port.value, "", {stats.port.span});
   add_source_acl(lines, "allowed", stats.allowed);
-  lines.add(R"(  tcp-request connection reject unless allowed
-  option dontlog-normal
+  lines.add("  tcp-request connection reject unless allowed");
+  if (!proxy.trusted_proxies.empty()) {
+    add_client_lookup(lines, proxy);
+    for (const auto& network : stats.allowed) add_client_acl(lines, proxy, "allowed_client", network);
+    lines.add("  http-request deny deny_status 403 unless allowed_client", proxy.trusted_proxies_span);
+  }
+  lines.add(R"(  option dontlog-normal
   http-request use-service prometheus-exporter if { path /metrics }
   stats enable
   stats uri /
@@ -90,9 +173,10 @@ Listeners build_listeners(const model::Model& model, model::ProxyView declaratio
     if (*limit < 1) {
       sink.report(catalog::haproxy_limit, limit.span(), "max_client_connections", std::to_string(*limit),
                   "1 or more")
-          .with_hint("remove the field to allow any number");
+          .with_hint("remove the field to allow half of `max_connections`");
     }
   }
+  result.cluster = networks_of_cluster(model);
   if (const auto limit = declaration.max_header_size()) {
     if (limit->count < smallest_header_limit || limit->count > largest_header_limit) {
       sink.report(catalog::haproxy_limit, limit.span(), "max_header_size",
@@ -125,7 +209,34 @@ void add_connection_rules(artifact::Lines& lines, const Proxy& proxy) {
     lines.add("  tcp-request connection expect-proxy layer4 if sends_proxy_header",
               listeners.proxy_protocol_span);
   }
-  if (listeners.client_connections) add_client_limit(lines, proxy);
+  add_client_limit(lines, proxy);
+}
+
+// Each proxy appends the address of its own client, so only the end of the header can be believed. An entry
+// that is no address matches no network.
+void add_client_lookup(artifact::Lines& all, const Proxy& proxy) {
+  if (proxy.trusted_proxies.empty()) return;
+  // Some load balancers, such as Azure's Application Gateway, append the client's port.
+  constexpr std::string_view without_port = R"(regsub("^([0-9.]+):[0-9]+$","\1"))";
+  artifact::Lines lines(proxy.trusted_proxies_span);
+  lines.add("  # The client is the last address in X-Forwarded-For that is not one of `trusted_proxies`.");
+  lines.add("  http-request set-var(txn.client) src");
+  for (const auto& network : proxy.trusted_proxies) add_client_acl(lines, proxy, "is_relay", network);
+  for (int hop = 1; hop <= max_trusted_hops; ++hop) {
+    const auto entry = fmt::format("req.hdr(x-forwarded-for,-{}),{}", hop, without_port);
+    lines.add(fmt::format("  http-request set-var(txn.client) {} if is_relay", word(entry)));
+  }
+  lines.add(
+      fmt::format("  http-request unset-var(txn.client) if is_relay {{ req.hdr_cnt(x-forwarded-for) gt {} }}",
+                  max_trusted_hops));
+  all.append(lines);
+}
+
+void add_client_acl(artifact::Lines& lines, const Proxy& proxy, std::string_view name,
+                    const SpannedString& network) {
+  const auto* client = proxy.trusted_proxies.empty() ? "src" : "var(txn.client) -m ip";
+  lines.add(fmt::format("  acl {} {} {}", name, client, word(network.text)),
+            {network.span, proxy.trusted_proxies_span});
 }
 
 void add_header_limit(artifact::Lines& lines, const Proxy& proxy) {
@@ -138,14 +249,10 @@ void add_header_limit(artifact::Lines& lines, const Proxy& proxy) {
 }
 
 void add_listener_sections(artifact::Lines& lines, const Proxy& proxy) {
-  if (const auto& limit = proxy.listeners.client_connections) {
-    auto origins = proxy.memory_spans;
-    origins.push_back(limit->span);
-    // There are at most as many clients as connections, and a full table evicts only unused entries.
-    lines.add(fmt::format("\nbackend limit:clients\n  stick-table type ipv6 size {} expire 1s store conn_cur",
-                          2 * proxy.connections + 64),
-              origins);
-  }
+  // There are at most as many clients as connections, and a full table evicts only unused entries.
+  lines.add(fmt::format("\nbackend limit:clients\n  stick-table type ipv6 size {} expire 1s store conn_cur",
+                        2 * proxy.connections + 64),
+            proxy.memory_spans);
   if (proxy.listeners.stats) add_stats(lines, proxy, *proxy.listeners.stats);
 }
 

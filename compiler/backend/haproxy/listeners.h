@@ -18,6 +18,14 @@ void add_bind_lines(artifact::Lines& lines, const Proxy& proxy, std::int64_t por
 /// lines of each frontend that serves routes.
 void add_connection_rules(artifact::Lines& lines, const Proxy& proxy);
 
+/// Adds the rules that set `txn.client` in an HTTP frontend, if the proxy has `trusted_proxies`. It is the
+/// client that they report, or the sender of a request that reports none.
+void add_client_lookup(artifact::Lines& lines, const Proxy& proxy);
+
+/// Adds `network` to the ACL `name`, which tests that client of an HTTP request.
+void add_client_acl(artifact::Lines& lines, const Proxy& proxy, std::string_view name,
+                    const SpannedString& network);
+
 /// Adds the rule that enforces `max_header_size` to an HTTP frontend.
 void add_header_limit(artifact::Lines& lines, const Proxy& proxy);
 

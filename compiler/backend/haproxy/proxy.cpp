@@ -8,6 +8,7 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
@@ -107,6 +108,19 @@ void check_virtual_ip(const model::Model& model, model::VipView vip, DiagnosticS
   }
 }
 
+/// A trusted proxy chooses the address that `allow_from` tests.
+void check_trusted_proxies(model::ProxyView declaration, const Proxy& proxy, DiagnosticSink& sink) {
+  if (!topology::is_open_to_the_public(declaration.trusted_proxies())) return;
+  for (const auto& route : proxy.routes) {
+    if (!route.valid || !route.http || !topology::is_restricted(route.source.allow_from())) continue;
+    sink.report(catalog::inapplicable_route_field, route.source.allow_from().span(), "allow_from",
+                route.label, "any client can claim an allowed address")
+        .with_note(proxy.trusted_proxies_span, "the `X-Forwarded-For` of these networks is trusted")
+        .with_hint("list only the load balancers in `trusted_proxies`");
+    return;
+  }
+}
+
 void check_version(const model::Model& model, const Proxy& proxy, DiagnosticSink& sink) {
   const auto version = target_version(model, field::targets::haproxy);
   if (version >= min_haproxy_version) return;
@@ -152,6 +166,7 @@ Proxy build_proxy(const model::Model& model, const backend::Engines& engines, mo
   const auto trusted = declaration.trusted_proxies();
   for (const auto cidr : trusted) proxy.trusted_proxies.push_back({*cidr, cidr.span()});
   if (trusted) proxy.trusted_proxies_span = trusted.span();
+  check_trusted_proxies(declaration, proxy, sink);
   set_threads(declaration, proxy);
   set_buffer_size(model, proxy);
   set_connection_limit(declaration, proxy, sink);

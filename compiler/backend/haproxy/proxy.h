@@ -48,14 +48,21 @@ struct Stats {
   Span span;
 };
 
+/// The networks from which the hosts of one group, or the nodes of Kubernetes, connect.
+struct ClusterNetworks {
+  std::vector<std::string> networks;  ///< CIDR blocks, and IPv6 addresses
+  std::vector<Span> origins;
+};
+
 /// The settings that apply to all listeners.
 struct Listeners {
   bool ipv6 = false;
   Span ipv6_span;
   std::vector<SpannedString> proxy_protocol;  ///< networks that must send a PROXY header
   Span proxy_protocol_span;
-  std::optional<SpannedNumber> client_connections;
-  std::optional<SpannedNumber> header_size;  ///< in bytes
+  std::optional<SpannedNumber> client_connections;  ///< `max_client_connections`, if it is set
+  std::vector<ClusterNetworks> cluster;             ///< exempt from the limit for each client
+  std::optional<SpannedNumber> header_size;         ///< in bytes
   std::optional<Stats> stats;
 };
 

@@ -1,4 +1,5 @@
 """The frontend of the proxy `guarded`: host validation, forwarding headers, threads and the connection limit."""
+import contextlib
 import socket
 import ssl
 import subprocess
@@ -7,7 +8,8 @@ from client import PROXY, ask, check, get, until
 
 HTTP, HTTPS = 18002, 18444
 SHOP, ADMIN = "shop.example.com", "admin.example.com"
-TRUSTED = "192.168.7.2"
+OFFICE, CLOSED = "office.example.com", "closed.example.com"
+TRUSTED, STRANGER = "192.168.7.2", "192.168.7.5"
 UPGRADE = (f"GET / HTTP/1.1\r\nHost: {SHOP}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
            "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==")
 
@@ -110,7 +112,49 @@ def test_trusted_forwarding_headers(origin, **_):
     check(get(SHOP, port=HTTP, source=TRUSTED).status == 308, "plain HTTP is not redirected")
     get(SHOP, port=HTTPS, source=TRUSTED, tls=SHOP)
     check(origin.seen[-1][2]["x-forwarded-proto"] == "https", f"{origin.seen[-1]}")
-    check(get(ADMIN, port=HTTP, source=TRUSTED, headers=sent).status == 403, "`allow_from` used a header")
+
+
+def test_allow_from_behind_trusted_proxies(**_):
+    allowed, other, relay = "10.89.0.7", "198.51.100.1", "192.168.7.1"
+
+    def answer(forwarded_for, source=TRUSTED, host=ADMIN):
+        headers = {"X-Forwarded-For": forwarded_for} if forwarded_for else {}
+        return get(host, port=HTTPS, tls=host, source=source, headers=headers).status
+
+    for admitted in (allowed, f"{allowed}:4711", f"{other}, {allowed}", f"{allowed}, {relay}, {relay}"):
+        check(answer(admitted) == 200, f"the client of {admitted!r} was refused")
+    for refused in (other, f"{allowed}, {other}", f"{allowed}, unknown", f"{allowed}, {other}, {relay}", "2001:db8::1",
+                    f"{other}, {relay}, {relay}, {relay}", "localhost"):
+        check(answer(refused) == 403, f"the client of {refused!r} was admitted")
+        check(answer(refused, host=OFFICE) == 403, f"the client of {refused!r} was taken for its load balancer")
+    check(answer(allowed, source=PROXY) == 403, "a client has chosen its address")
+    check(answer(None, host=OFFICE) == 200, "a request of the load balancer itself was refused")
+    check(answer(allowed, host=CLOSED) == 200, "a maintainer behind the load balancer got the notice")
+    check(answer(other, host=CLOSED) == 503, "another client was taken for a maintainer")
+
+
+def test_idle_connections_of_one_client(guarded, **_):
+    """Without a limit, 84 connections that send nothing keep the proxy from accepting another one."""
+    def hold(source, count):
+        until(10, "no connections", lambda: "CurrConns: 0\n" in ask("show info", guarded.run))
+        connections = []
+        for _ in range(count):
+            with contextlib.suppress(ConnectionResetError):
+                connections.append(socket.create_connection((PROXY, HTTP), 5, (source, 0)))
+        return connections
+
+    def release(connections):
+        for connection in connections:
+            connection.close()
+
+    held = hold(STRANGER, 100)
+    check(get(SHOP, port=HTTPS, tls=SHOP, timeout=5).status == 200, "one client has stalled the proxy")
+    until(5, "the client keeps 10", lambda: "CurrConns: 10\n" in ask("show info", guarded.run))
+    release(held)
+    for exempt in (PROXY, TRUSTED, "127.0.0.1"):
+        held = hold(exempt, 15)
+        until(5, f"{exempt} has no limit", lambda: "CurrConns: 15\n" in ask("show info", guarded.run))
+        release(held)
 
 
 def test_threads(guarded, plain, **_):
@@ -139,4 +183,5 @@ def test_connection_limit(guarded, **_):
 
 
 ALL = [test_invalid_hosts, test_server_sees_the_routed_host, test_untrusted_forwarding_headers,
-       test_trusted_forwarding_headers, test_threads, test_connection_limit]
+       test_trusted_forwarding_headers, test_allow_from_behind_trusted_proxies, test_idle_connections_of_one_client,
+       test_threads, test_connection_limit]
