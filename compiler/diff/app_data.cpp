@@ -46,20 +46,6 @@ struct VolumeUser {
 
 using VolumeUsers = std::map<std::pair<BlockType, std::string>, VolumeUser>;
 
-std::string site_of(const model::Model& model, const topology::Launcher& launcher) {
-  if (!launcher.is_local) return "scheduler " + launcher.name;
-  const model::KubernetesView target(model[launcher.scheduler]);
-  return fmt::format("namespace `{}` of context `{}`", *target.namespace_(), *target.context());
-}
-
-/// Returns APP/VOLUME for a volume with a `size`. Kubernetes does not distinguish `_`, `.` and `-` in it.
-std::string storage_of(const topology::Launcher& launcher, const model::Declaration& workload,
-                       const topology::ScheduledMount& mount) {
-  if (!mount.source.empty()) return mount.source;
-  const auto storage = workload.name + "/" + mount.volume->name;
-  return launcher.is_local ? replace_all(replace_all(storage, "_", "-"), ".", "-") : storage;
-}
-
 VolumeUsers volume_users(const model::Model& model) {
   VolumeUsers users;
   const auto user_for = [&](model::DeclId id) -> VolumeUser& {
@@ -68,7 +54,7 @@ VolumeUsers volume_users(const model::Model& model) {
     return user;
   };
   for (const auto& launcher : topology::launchers_of(model)) {
-    const auto site = site_of(model, launcher);
+    const auto site = topology::site_of(model, launcher);
     for (const auto id : launcher.workloads) {
       auto& user = user_for(id);
       user.sites.insert(site);
@@ -76,7 +62,7 @@ VolumeUsers volume_users(const model::Model& model) {
       for (const auto& mount : topology::scheduled_mounts(model, model[id])) {
         user.uses.push_back({.volume = mount.volume->name,
                              .container = mount.container,
-                             .location = {launcher.name, storage_of(launcher, model[id], mount)},
+                             .location = topology::location_of(launcher, model[id], mount),
                              .site = site,
                              .is_on_scheduler = true,
                              .holds_data = mount.holds_data,

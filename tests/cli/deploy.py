@@ -143,6 +143,12 @@ class Remote(Case):
         self.assertIn(old, text)
         self.write("cluster.herd", text.replace(old, new))
 
+    def record_as_the_playbook(self):
+        """Removes the sources from the deployment record, because the playbook stores none."""
+        for path in self.state.glob("hosts/*/record"):
+            body = json.dumps(json.loads(path.read_text().partition("\n")[2]) | {"versions": []})
+            path.write_text(f"9 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+
     def docker(self, command=""):
         return [line for line in (self.state / "docker.log").read_text().splitlines() if line.startswith(command)]
 
@@ -800,9 +806,7 @@ class Records(Remote):
         self.assert_refused("--prune")
 
     def test_the_playbook_has_deployed_since(self):
-        for path in self.state.glob("hosts/*/record"):
-            body = json.dumps(json.loads(path.read_text().partition("\n")[2]) | {"versions": []})
-            path.write_text(f"9 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+        self.record_as_the_playbook()
         self.replace("ops[1..2]", "ops[2..2]")
         self.assert_refused()
 

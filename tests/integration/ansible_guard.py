@@ -39,6 +39,20 @@ def host(*reports, data_on=None, serial=1, used=()):
     return {"reports": reports, "record": {"serial": serial, "data": data, "used_intent": used}}
 
 
+def app_data(site, app="db", volume="data"):
+    return {"kind": "app_data", "name": app, "volume": volume, "site": site, "location": f"{site}:{app}/{volume}"}
+
+
+def knows_apps(*entries):
+    """A host whose record has these results of `app_data`."""
+    examined = host(data_on="")
+    examined["record"]["app_data"] = [
+        {"app": entry["name"], "volume": entry["volume"], "site": entry["site"], "location": entry["location"]}
+        for entry in entries
+    ]
+    return examined
+
+
 def knows_secrets(**names_by_host):
     """A host whose record has these secrets."""
     examined = host(data_on="")
@@ -59,8 +73,8 @@ LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 
 CASES = {
     "first deployment": case(None, [db("a")], a=host()),
-    "eviction": case(None, [{"kind": "retired", "name": "r"}], a=knows_secrets(a=["old"], gone=["x"], r=["z"]),
-                     b=knows_secrets(gone=["y"]), c=host()),
+    "eviction": case(None, [{"kind": "retired", "name": "r"}, app_data("new")],
+                     a=knows_secrets(a=["old"], gone=["x"], r=["z"]), b=knows_secrets(gone=["y"]), c=host()),
     "no change": case(None, [db("a")], a=host(*RUNS_DB, data_on="a")),
     "old host is deleted": case("which is on a", [db("b")], b=host(data_on="a")),
     "no record": case("which is on a", [db("b")], a=host(*RUNS_DB), b=host()),
@@ -85,6 +99,19 @@ CASES = {
     "other path is left": case("another path", [db("a"), previous("leave", "a:/x")], a=host(*RUNS_DB, NEW_PATH)),
     "app moves": case("data of files, which is on old", [], a=host(LEAVES_DATA), b=host(report("app", action="add"))),
     "app has moved": case(None, [], a=host(LEAVES_DATA), b=host(report("app", action="keep"))),
+    "app stays": case(None, [app_data("old")], a=knows_apps(app_data("old"))),
+    "app is removed": case(None, [app_data("new", "web", "files")], a=knows_apps(app_data("old"))),
+    "one of two apps is removed": case(None, [app_data("new", "web")],
+                                       a=knows_apps(app_data("old"), app_data("new", "web"))),
+    "other site": case("db would run without the data of the volume data, which is at old:db/data", [app_data("new")],
+                       a=knows_apps(app_data("old"))),
+    "other site and name": case("store would run", [app_data("new", "store")], a=knows_apps(app_data("old"))),
+    "other site and volume": case("at old:db/data", [app_data("new", volume="rows")], a=knows_apps(app_data("old"))),
+    "site is left": case(None, [app_data("new"), previous("leave", "old:db/data")], a=knows_apps(app_data("old"))),
+    "site is allowed": case(None, [app_data("new")], {"herd_allow_data_change": "data"}, a=knows_apps(app_data("old"))),
+    "app becomes a service": case("at old:db/data", [db("a")], a=knows_apps(app_data("old"))),
+    "service becomes an app": case("which is on a", [app_data("new")], a=host(data_on="a")),
+    "service is left": case(None, [app_data("new"), previous("leave", "a:/old")], a=host(data_on="a")),
     "move": case("declares a move", [db("b"), previous("move", "a:/old")], b=host()),
     "restore": case("declares a restore", [db("a"), previous("restore", "a:/old")], a=host()),
     "finished move": case(None, [db("b"), previous("move", "a:/old")], b=host(*RUNS_DB, data_on="b")),
@@ -141,6 +168,7 @@ PLAYBOOK = """
         that:
           - herd_next_record.hosts | sort == ['a', 'b']
           - (herd_next_record.body | from_json).secrets | items2dict('host', 'names') == expected
+          - (herd_next_record.body | from_json).app_data | map(attribute='location') | list == ['new:db/data']
       vars:
         expected: { a: [new, old], b: [new], c: [new], r: [z] }
 """

@@ -270,6 +270,13 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
         .move_to(resources);
   }
   for (const auto& launcher : deployment.launchers) add_launcher(model, deployment, launcher, resources);
+  for (const auto& [data, origins] : topology::app_data_of(model)) {
+    Resource("app_data", data.app, origins)
+        .text("volume", data.volume)
+        .text("site", data.site)
+        .text("location", data.location)
+        .move_to(resources);
+  }
   add_relocations(model, deployment, resources);
   add_idle_routes(model, deployment, resources);
   for (const auto id : model.retired_hosts) {

@@ -65,7 +65,11 @@ std::vector<Step> schedule_agent(const Deployment::Host& agent, HostState state,
 std::vector<std::pair<const WorkloadReport*, const Deployment::Workload*>> apps_for(
     const Deployment::Host& agent, const Draft& draft);
 
-/// Adds the steps of all launchers.
+/// Adds the steps of all launchers. Refuses to take data away from its scheduler, or from a service to an
+/// app.
 void plan_launchers(Draft& draft);
+
+/// Updates where the record has the data of apps, after the `completed` apps and services were deployed.
+void record_app_data(const Deployment& cluster, const Names& completed, Record& record);
 
 }  // namespace herdc::deploy

@@ -31,7 +31,10 @@ Names affected_by(const Deployment& cluster, const model::Relocation& relocation
   });
   for (const auto& launcher : cluster.launchers) {
     for (const auto& [name, workload] : launcher.workloads) {
-      if (leaves_scheduler && !workload.volumes.empty()) names.insert(name);
+      const bool may_abandon = leaves_scheduler && !workload.volumes.empty();
+      if (may_abandon || (!workload.is_job && workload.volumes.contains(relocation.volume))) {
+        names.insert(name);
+      }
     }
   }
   return names;

@@ -717,6 +717,7 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
     return completed.contains(entry.first) || scope.cluster.unpinned.contains(entry.first);
   });
   record_intent(scope.cluster, completed, is_complete, record);
+  record_app_data(scope.cluster, completed, record);
   const auto is_gone = [&](const std::string& name) { return is_complete && !declared.contains(name); };
   // A removed service leaves its data behind, which stays on record until a successor has taken its volumes.
   std::erase_if(record.data, [&](const auto& entry) {

@@ -277,7 +277,7 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
 }
 
 std::string write_record(const Record& record) {
-  Array versions, data, secrets;
+  Array versions, data, app_data, secrets;
   for (const auto& version : record.versions) {
     auto object = to_json(version.sources);
     object["names"] = to_json(version.names);
@@ -288,11 +288,15 @@ std::string write_record(const Record& record) {
       data.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
     }
   }
+  for (const auto& [app, volume, site, location] : record.app_data) {
+    app_data.push_back(Object{{"app", app}, {"volume", volume}, {"site", site}, {"location", location}});
+  }
   for (const auto& [host, names] : record.secrets) {
     secrets.push_back(Object{{"host", host}, {"names", to_json(names)}});
   }
   const auto body = json::write(Object{{"versions", std::move(versions)},
                                        {"data", std::move(data)},
+                                       {"app_data", std::move(app_data)},
                                        {"secrets", std::move(secrets)},
                                        {"used_intent", to_json(record.used_intent)}});
   return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
@@ -313,6 +317,12 @@ Result<Record> parse_record(std::string_view text) {
   }
   for (const auto& entry : document->items_at("data")) {
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
+  }
+  for (const auto& entry : document->items_at("app_data")) {
+    record.app_data.insert({.app = entry.text_at("app"),
+                            .volume = entry.text_at("volume"),
+                            .site = entry.text_at("site"),
+                            .location = entry.text_at("location")});
   }
   for (const auto& entry : document->items_at("secrets")) {
     record.secrets[entry.text_at("host")] = names_at(entry, "names");

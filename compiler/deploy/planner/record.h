@@ -98,6 +98,7 @@ struct Record {
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
   Names used_intent = {};  ///< identifies the statements that have had their effect; see intent.h
   std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
+  std::set<topology::AppData> app_data = {};
 
   bool operator==(const Record&) const = default;
 };

@@ -1,7 +1,10 @@
 #include "compiler/model/topology/engines/storage.h"
 
+#include <fmt/format.h>
+
 #include "compiler/model/topology/placement.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::topology {
 namespace {
@@ -53,6 +56,48 @@ bool needs_its_host(const model::Model& model, const model::Declaration& workloa
   if (!mount.volume.host_path() || mount.volume.shared().is_true()) return false;
   const auto mode = model::replication_of(model, workload).mode;
   return mode != stateless && mode != replicated && mode != shared;
+}
+
+std::string site_of(const model::Model& model, const Launcher& launcher) {
+  if (!launcher.is_local) return "scheduler " + launcher.name;
+  const model::KubernetesView target(model[launcher.scheduler]);
+  return fmt::format("namespace `{}` of context `{}`", *target.namespace_(), *target.context());
+}
+
+model::DataLocation location_of(const Launcher& launcher, const model::Declaration& workload,
+                                const ScheduledMount& mount) {
+  if (!mount.source.empty()) return {launcher.name, mount.source};
+  auto storage = workload.name + "/" + mount.volume->name;
+  // Kubernetes does not distinguish `_`, `.` and `-` in the name of a claim.
+  if (launcher.is_local) storage = replace_all(replace_all(storage, "_", "-"), ".", "-");
+  return {launcher.name, storage};
+}
+
+std::vector<std::pair<AppData, std::vector<Span>>> app_data_of(const model::Model& model) {
+  std::vector<std::pair<AppData, std::vector<Span>>> found;
+  for (const auto& launcher : launchers_of(model)) {
+    auto site_origins = launcher.origins;
+    if (launcher.is_local) {
+      const model::KubernetesView target(model[launcher.scheduler]);
+      site_origins.insert(site_origins.end(), {target.namespace_().span(), target.context().span()});
+    }
+    for (const auto id : launcher.workloads) {
+      const auto app = model::as<model::AppView>(model[id]);
+      if (!app) continue;
+      for (const auto& mount : scheduled_mounts(model, *app)) {
+        if (!mount.holds_data) continue;
+        auto origins = mount.origins;
+        origins.insert(origins.end(), {app->span, app.name().span(), app.group().span(), app.on().span()});
+        origins.insert(origins.end(), site_origins.begin(), site_origins.end());
+        const AppData data{.app = app->name,
+                           .volume = mount.volume->name,
+                           .site = site_of(model, launcher),
+                           .location = location_of(launcher, *app, mount).text()};
+        found.emplace_back(data, std::move(origins));
+      }
+    }
+  }
+  return found;
 }
 
 }  // namespace herdc::topology

@@ -1,8 +1,11 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "compiler/model/relocations.h"
+#include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
 
 /// Where the apps and jobs on schedulers keep their data. runtime/launcher/mounts.sh derives the same facts
@@ -30,5 +33,26 @@ std::string pinned_hosts(const model::Declaration& workload);
 /// Returns whether a task would lack the data of a `host_path` on another host.
 bool needs_its_host(const model::Model& model, const model::Declaration& workload,
                     const ScheduledMount& mount);
+
+/// Describes where a launcher puts its workloads: "scheduler NAME", or the namespace and the context on
+/// Kubernetes, which stay the same if its block is renamed.
+std::string site_of(const model::Model& model, const Launcher& launcher);
+
+/// Returns the location of a mount as a `previous` block names it. Its host is the scheduler.
+model::DataLocation location_of(const Launcher& launcher, const model::Declaration& workload,
+                                const ScheduledMount& mount);
+
+/// A volume in which an app keeps data. The deployment record has these, because a launcher sees only its own
+/// site.
+struct AppData {
+  std::string app, volume;
+  std::string site;      ///< see `site_of`
+  std::string location;  ///< the text of `location_of`
+
+  auto operator<=>(const AppData&) const = default;
+};
+
+/// Returns the data of all apps, each with the spans that determine it.
+std::vector<std::pair<AppData, std::vector<Span>>> app_data_of(const model::Model& model);
 
 }  // namespace herdc::topology
