@@ -1,4 +1,6 @@
 """MkDocs hooks that turn Markdown written for the repository and the terminal into site pages."""
+import importlib
+import json
 import os
 import re
 import sys
@@ -13,8 +15,10 @@ DOCS = ROOT / "docs"
 # Pages outside docs/, with their paths in the site.
 EXTERNAL_PAGES = {ROOT / "stdlib/README.md": "reference/stdlib.md", ROOT / "CONTRIBUTING.md": "contributing/index.md"}
 
-# Pygments finds other lexers only in installed packages.
+# Pygments finds other lexers only in installed packages. MkDocs 1.6 restores sys.path after it has loaded this file,
+# so the module must be imported now.
 sys.path.append(str(ROOT / "editors/pygments"))
+importlib.import_module("herd_lexer")
 pygments.lexers.LEXERS["HerdLexer"] = ("herd_lexer", "herd", ("herd",), ("*.herd",), ())
 LEXERS = {"layers": "text"}
 
@@ -59,3 +63,21 @@ def on_page_markdown(markdown, page, **_):
             title = path.read_text().splitlines()[0].split(": ", 1)[1]
             markdown += f"| [{path.stem}]({path.name}) | {title} |\n"
     return markdown
+
+
+def on_post_build(config):
+    """Reduces each diagnostic in the search index to its code and its summary.
+
+    A word in a title weighs a thousand times as much as one in a text, so hundreds of titles such as "health check
+    has no port" would hide the guides. Debian 12's Material cannot lower the weight of a page.
+    """
+    path = Path(config["site_dir"]) / "search/search_index.json"
+    index = json.loads(path.read_text())
+    entries = []
+    for entry in index["docs"]:
+        if not entry["location"].startswith("diagnostics/HERD"):
+            entries.append(entry)
+        elif "#" not in entry["location"]:
+            code, summary = entry["title"].split(": ", 1)
+            entries.append({"location": entry["location"], "title": code, "text": summary})
+    path.write_text(json.dumps({**index, "docs": entries}))

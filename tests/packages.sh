@@ -6,7 +6,7 @@
 #   tests/packages.sh integration   Install the real consumers of herdc's output, for all other tests
 #   tests/packages.sh boot          Install QEMU and its firmware, for the network boot tests
 #   tests/packages.sh cross         Install the compiler and the emulator for arm64
-#   tests/packages.sh docs          Install the tools that build the documentation site
+#   tests/packages.sh docs          Install the tools that build and test the documentation site
 #   tests/packages.sh tidy          Install clang-tidy
 #   tests/packages.sh coverage      Install gcovr
 #   tests/packages.sh fuzz          Install Clang and libFuzzer
@@ -106,7 +106,7 @@ wanted() {
       boot) printf '%s\n' "${boot_set[@]}" ;;
       cross) printf '%s\n' g++-aarch64-linux-gnu qemu-user-static ;;
       coverage) printf '%s\n' gcovr ;;
-      docs) printf '%s\n' mkdocs mkdocs-material ;;
+      docs) printf '%s\n' mkdocs mkdocs-material nodejs ;; # Node.js runs the site's search in its test
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
       integration) printf '%s\n' "${integration_set[@]}" ;;
