@@ -28,7 +28,7 @@ from herdc import BASES, HERDC, ROOT, Case, main
 
 DOCS = ROOT / "docs"
 # The diagnostic pages have their own tests, and the contributor recipes edit the compiler.
-PAGES = [ROOT / "README.md",
+PAGES = [ROOT / "README.md", DOCS / "index.md",
          *sorted(page for topic in ("tutorial", "how-to", "reference", "concepts")
                  for page in (DOCS / topic).glob("*.md"))]
 ITEM = re.compile(r"^<!-- (?P<directive>example|setup): (?P<argument>[^\n]*) -->$"

@@ -20,12 +20,9 @@ if [[ ${1-} == --on-host ]]; then
   PATH=$WORK/bin:$PATH
   while read -r command <&3; do
     log "$command"
-    # Applies the tutorial's diffs.
-    if [[ $command == 'herdc deploy'* ]]; then
-      sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd
-    fi
-    # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
-    bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
+    bash -c "$command" || fail "$command failed"
+    # Applies the tutorial's second diff, which follows the first deployment.
+    sed -i 's/memory = 128MiB/memory = 256MiB/' cluster.herd
   done 3<"$WORK/commands" | tee "$WORK/output"
   grep -qF -f index.html "$WORK/output" || fail "curl did not print the page"
   [[ $("$docker" inspect --format '{{.HostConfig.Memory}}' site) == $((256 << 20)) ]] ||
@@ -47,6 +44,7 @@ data=$WORK/docker-data
 mkdir -p "$WORK/shop" "$WORK/bin"
 cp "$HERDC" "$WORK/bin/herdc"
 blocks "herd cluster.herd" >"$WORK/shop/cluster.herd"
+sed -i 's/^  on    = web/&, memory = 128MiB, cpus = 0.5/' "$WORK/shop/cluster.herd" # the tutorial's first diff
 blocks "html index.html" >"$WORK/shop/index.html"
 blocks "sh host" | grep -vx 'herdc lock' >"$WORK/commands" # pin_to_mirror replaces it
 
