@@ -66,18 +66,27 @@ def on_page_markdown(markdown, page, **_):
 
 
 def on_post_build(config):
-    """Reduces each diagnostic in the search index to its code and its summary.
+    """Edits the search index so that the guides come first.
 
-    A word in a title weighs a thousand times as much as one in a text, so hundreds of titles such as "health check
-    has no port" would hide the guides. Debian 12's Material cannot lower the weight of a page.
+    A diagnostic is found only by its code, because hundreds of titles such as "health check has no port" would hide the
+    guides, and Material 8 ignores weights. The list of all codes still has those titles.
     """
     path = Path(config["site_dir"]) / "search/search_index.json"
     index = json.loads(path.read_text())
     entries = []
     for entry in index["docs"]:
-        if not entry["location"].startswith("diagnostics/HERD"):
-            entries.append(entry)
-        elif "#" not in entry["location"]:
-            code, summary = entry["title"].split(": ", 1)
-            entries.append({"location": entry["location"], "title": code, "text": summary})
+        location = entry["location"]
+        if not location.startswith("diagnostics/HERD"):
+            entries.append({**entry, "boost": search_weight(location)})
+        elif "#" not in location:
+            entries.append({"location": location, "title": Path(location).name, "text": ""})
     path.write_text(json.dumps({**index, "docs": entries}))
+
+
+def search_weight(location):
+    """Returns the factor by which Material 9 multiplies the score of a page or a section."""
+    folder = location.split("/")[0]
+    if folder in ("architecture", "contributing", "decisions"):
+        return 0.3
+    # Material favors pages over sections, but most tasks are sections of a guide.
+    return 2.5 if folder in ("how-to", "tutorial") and "#" in location else 1

@@ -9,6 +9,10 @@ site_dir: ../build/site
 hooks: [hooks.py]
 extra_css: [site.css]
 
+plugins:
+  - search:
+      separator: '[\s\-(),:]+'  # Material 9 would keep the punctuation in "(rollback)".
+
 theme:
   name: material
   font: false  # The site loads nothing from other servers.
