@@ -88,5 +88,7 @@ def search_weight(location):
     folder = location.split("/")[0]
     if folder in ("architecture", "contributing", "decisions"):
         return 0.3
-    # Material favors pages over sections, but most tasks are sections of a guide.
-    return 2.5 if folder in ("how-to", "tutorial") and "#" in location else 1
+    if folder in ("how-to", "tutorial"):
+        # Material favors pages over sections, but most tasks are sections of a guide.
+        return 2.3 if "#" in location else 1.3
+    return 1
