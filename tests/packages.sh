@@ -106,7 +106,7 @@ wanted() {
       boot) printf '%s\n' "${boot_set[@]}" ;;
       cross) printf '%s\n' g++-aarch64-linux-gnu qemu-user-static ;;
       coverage) printf '%s\n' gcovr ;;
-      docs) printf '%s\n' mkdocs mkdocs-material nodejs ;; # Node.js runs the site's search in its test
+      docs) printf '%s\n' mkdocs mkdocs-material nodejs ;;       # Node.js runs the site's search in its test
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
       integration) printf '%s\n' "${integration_set[@]}" ;;
