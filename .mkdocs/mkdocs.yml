@@ -46,6 +46,7 @@ nav:
   - How-to guides:
       - Set up:
           - how-to/install.md
+          - how-to/deploy.md
           - how-to/editors.md
           - how-to/local.md
           - how-to/import.md
@@ -87,7 +88,6 @@ nav:
           - how-to/merge.md
           - how-to/updates.md
       - Operate:
-          - how-to/deploy.md
           - how-to/operations.md
           - how-to/move-data.md
           - how-to/dead-server.md
