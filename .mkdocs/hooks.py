@@ -1,4 +1,6 @@
 """MkDocs hooks that turn Markdown written for the repository and the terminal into site pages."""
+import importlib
+import json
 import os
 import re
 import sys
@@ -13,8 +15,10 @@ DOCS = ROOT / "docs"
 # Pages outside docs/, with their paths in the site.
 EXTERNAL_PAGES = {ROOT / "stdlib/README.md": "reference/stdlib.md", ROOT / "CONTRIBUTING.md": "contributing/index.md"}
 
-# Pygments finds other lexers only in installed packages.
+# Pygments finds other lexers only in installed packages. MkDocs 1.6 restores sys.path after it has loaded this file,
+# so the module must be imported now.
 sys.path.append(str(ROOT / "editors/pygments"))
+importlib.import_module("herd_lexer")
 pygments.lexers.LEXERS["HerdLexer"] = ("herd_lexer", "herd", ("herd",), ("*.herd",), ())
 LEXERS = {"layers": "text"}
 
@@ -59,3 +63,32 @@ def on_page_markdown(markdown, page, **_):
             title = path.read_text().splitlines()[0].split(": ", 1)[1]
             markdown += f"| [{path.stem}]({path.name}) | {title} |\n"
     return markdown
+
+
+def on_post_build(config):
+    """Edits the search index so that the guides come first.
+
+    A diagnostic is found only by its code, because hundreds of titles such as "health check has no port" would hide the
+    guides, and Material 8 ignores weights. The list of all codes still has those titles.
+    """
+    path = Path(config["site_dir"]) / "search/search_index.json"
+    index = json.loads(path.read_text())
+    entries = []
+    for entry in index["docs"]:
+        location = entry["location"]
+        if not location.startswith("diagnostics/HERD"):
+            entries.append({**entry, "boost": search_weight(location)})
+        elif "#" not in location:
+            entries.append({"location": location, "title": Path(location).name, "text": ""})
+    path.write_text(json.dumps({**index, "docs": entries}))
+
+
+def search_weight(location):
+    """Returns the factor by which Material 9 multiplies the score of a page or a section."""
+    folder = location.split("/")[0]
+    if folder in ("architecture", "contributing", "decisions"):
+        return 0.3
+    if folder in ("how-to", "tutorial"):
+        # Material favors pages over sections, but most tasks are sections of a guide.
+        return 2.3 if "#" in location else 1.3
+    return 1

@@ -9,6 +9,10 @@ site_dir: ../build/site
 hooks: [hooks.py]
 extra_css: [site.css]
 
+plugins:
+  - search:
+      separator: '[\s\-(),:]+'  # Material 9 would keep the punctuation in "(rollback)".
+
 theme:
   name: material
   font: false  # The site loads nothing from other servers.
@@ -42,6 +46,7 @@ nav:
   - How-to guides:
       - Set up:
           - how-to/install.md
+          - how-to/deploy.md
           - how-to/editors.md
           - how-to/local.md
           - how-to/import.md
@@ -83,7 +88,6 @@ nav:
           - how-to/merge.md
           - how-to/updates.md
       - Operate:
-          - how-to/deploy.md
           - how-to/operations.md
           - how-to/move-data.md
           - how-to/dead-server.md
