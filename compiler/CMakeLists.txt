@@ -7,6 +7,9 @@ herdc_layer(support/source INCLUDES base)
 herdc_layer(support/diagnostics INCLUDES source)
 herdc_layer(support/platform INCLUDES base)
 
+herdc_library(digraph) # in `support`, Boost's macros would get into the precompiled header
+herdc_layer(support/digraph FENCE Boost::headers)
+
 herdc_library(formats)
 herdc_layer(formats/dockerfile INCLUDES base FENCE libarchive)
 herdc_layer(formats/oci INCLUDES dockerfile FENCE libarchive)
@@ -16,11 +19,11 @@ herdc_library(schema) # generate_views needs it before the model is compiled
 herdc_layer(model/schema INCLUDES diagnostics)
 
 herdc_library(model)
-herdc_layer(model INCLUDES schema dockerfile)
+herdc_layer(model INCLUDES schema dockerfile digraph)
 herdc_generate_views(herdc_model)
 herdc_layer(model/validation INCLUDES model)
 herdc_layer(model/topology FOLDERS engines INCLUDES model)
-herdc_layer(model/graph INCLUDES model FENCE Boost::headers)
+herdc_layer(model/graph INCLUDES model)
 herdc_layer(model/lock INCLUDES model oci)
 
 herdc_library(syntax)

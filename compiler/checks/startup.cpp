@@ -78,9 +78,10 @@ class CycleFinder {
     for (const auto workload : all<Workload>(model_)) add_name_dependencies(workload);
     add_registry_dependency();
     if (dependencies_.empty()) return;
-    build_graph();
+    add_edges();
+    const Digraph<DeclId> waits_for(arcs_);
     for (const auto& dependency : dependencies_) {
-      const auto path = path_back(dependency);
+      const auto path = waits_for.shortest_path(dependency.to, dependency.from);
       if (!path.empty() && blocks_startup(dependency, path)) report(dependency, path, sink);
     }
   }
@@ -114,7 +115,7 @@ class CycleFinder {
     }
   }
 
-  void build_graph() {
+  void add_edges() {
     for (const auto& edge : model_.edges) {
       if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
           !topology::is_server(model_, edge.from)) {
@@ -131,7 +132,7 @@ class CycleFinder {
   }
 
   void add_edge(DeclId from, DeclId to, bool certain) {
-    waits_for_[from].insert(to);
+    arcs_.emplace_back(from, to);
     if (certain) certain_edges_.emplace(from, to);
   }
 
@@ -141,24 +142,6 @@ class CycleFinder {
       if (certain_edges_.contains({path[i - 1], path[i]})) return true;
     }
     return dependency.certain;
-  }
-
-  /// Returns a shortest path from `dependency.to` to `dependency.from`, or an empty one if there is none.
-  std::vector<DeclId> path_back(const NameDependency& dependency) const {
-    std::map<DeclId, DeclId> parent{{dependency.to, dependency.to}};
-    std::vector<DeclId> queue{dependency.to};
-    for (std::size_t i = 0; i < queue.size() && !parent.contains(dependency.from); ++i) {
-      if (const auto next = waits_for_.find(queue[i]); next != waits_for_.end()) {
-        for (const auto id : next->second) {
-          if (parent.emplace(id, queue[i]).second) queue.push_back(id);
-        }
-      }
-    }
-    if (!parent.contains(dependency.from)) return {};
-    std::vector<DeclId> path{dependency.from};
-    while (path.back() != dependency.to) path.push_back(parent.at(path.back()));
-    std::ranges::reverse(path);
-    return path;
   }
 
   void report(const NameDependency& dependency, const std::vector<DeclId>& path, DiagnosticSink& sink) const {
@@ -185,7 +168,7 @@ class CycleFinder {
   std::map<std::string, DeclId> route_targets_;  ///< by the host name of the route
   DeclId dns_server_;
   std::vector<NameDependency> dependencies_;
-  std::map<DeclId, std::set<DeclId>> waits_for_;
+  Digraph<DeclId>::Arcs arcs_;
   std::set<std::pair<DeclId, DeclId>> certain_edges_;
 };
 
@@ -218,20 +201,24 @@ std::vector<AfterEntry> after_entries(const Model& model) {
 class StartOrder {
  public:
   explicit StartOrder(const Model& model) {
+    Digraph<DeclId>::Arcs earlier, later, enforced;
     for (const auto* edges : {&model.edges, &model.outside_edges}) {
       for (const auto& edge : *edges) {
         if (edge.kind != model::EdgeKind::starts) continue;
-        earlier_.emplace(edge.from, edge.to);
-        later_.emplace(edge.to, edge.from);
+        earlier.emplace_back(edge.from, edge.to);
+        later.emplace_back(edge.to, edge.from);
         if (!edge.named_in_after || model::share_a_host(model, edge.from, edge.to)) {
-          enforced_.emplace(edge.from, edge.to);
+          enforced.emplace_back(edge.from, edge.to);
         }
       }
     }
+    earlier_ = Digraph<DeclId>(earlier);
+    later_ = Digraph<DeclId>(later);
+    enforced_ = Digraph<DeclId>(enforced);
   }
 
-  std::set<DeclId> predecessors(DeclId service) const { return reachable(service, earlier_); }
-  std::set<DeclId> successors(DeclId service) const { return reachable(service, later_); }
+  std::set<DeclId> predecessors(DeclId service) const { return earlier_.reachable_from({service}); }
+  std::set<DeclId> successors(DeclId service) const { return later_.reachable_from({service}); }
 
   /// Returns the predecessors that remain if every `after` between services without a common host is removed.
   const std::set<DeclId>& enforced_predecessors(DeclId service) {
@@ -241,28 +228,13 @@ class StartOrder {
       cache_.clear();
       cache_size_ = 0;
     }
-    const auto& result = cache_[service] = reachable(service, enforced_);
+    const auto& result = cache_[service] = enforced_.reachable_from({service});
     cache_size_ += result.size();
     return result;
   }
 
  private:
-  using Edges = std::multimap<DeclId, DeclId>;
-
-  static std::set<DeclId> reachable(DeclId service, const Edges& edges) {
-    std::set<DeclId> seen{service};
-    std::vector pending{service};
-    while (!pending.empty()) {
-      const auto [first, last] = edges.equal_range(pending.back());
-      pending.pop_back();
-      for (auto edge = first; edge != last; ++edge) {
-        if (seen.insert(edge->second).second) pending.push_back(edge->second);
-      }
-    }
-    return seen;
-  }
-
-  Edges earlier_, later_, enforced_;
+  Digraph<DeclId> earlier_, later_, enforced_;
   std::map<DeclId, std::set<DeclId>> cache_;
   std::size_t cache_size_ = 0;  ///< the total size of the sets in `cache_`
 };

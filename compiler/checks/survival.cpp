@@ -127,7 +127,9 @@ class FailureSearch {
 
   FailureModel failure_model() const {
     FailureModel result{outages_, {}};
-    for (const auto& [id, direct] : dependents_) result.dependents[id] = dependents_of({id});
+    for (const auto id : dependents_.nodes()) {
+      if (auto found = dependents_of({id}); !found.empty()) result.dependents[id] = std::move(found);
+    }
     return result;
   }
 
@@ -163,13 +165,15 @@ class FailureSearch {
   /// Records the dependencies, and adds an outage for each client that knows only some hosts of a server.
   void add_client_outages() {
     std::map<DeclId, std::vector<HostSet>> servers_of;
+    Digraph<DeclId>::Arcs to_clients;
     for (const auto& edge : runtime_dependencies(model_)) {
       if (!Workload::accepts(model_[edge.from].kind)) continue;
-      dependents_[edge.to].push_back(edge.from);
+      to_clients.emplace_back(edge.to, edge.from);
       if (model_[edge.to].kind != schema::BlockType::service) continue;
       const auto hosts = model_.hosts_of(edge.to);
       servers_of[edge.from].emplace_back(hosts.begin(), hosts.end());
     }
+    dependents_ = Digraph<DeclId>(to_clients);
     for (const auto& [client, servers] : servers_of) {
       for (const auto& known : partial_host_lists(model_, Workload(model_[client]), servers)) {
         add_outage({{client}, known.size(), Effect::cut_off}, {known.begin(), known.end()});
@@ -300,16 +304,8 @@ class FailureSearch {
 
   /// Returns the other workloads that depend on the `affected` ones, directly or indirectly.
   std::set<DeclId> dependents_of(const std::set<DeclId>& affected) const {
-    std::set<DeclId> found;
-    std::vector<DeclId> pending(affected.begin(), affected.end());
-    while (!pending.empty()) {
-      const auto dependents = dependents_.find(pending.back());
-      pending.pop_back();
-      if (dependents == dependents_.end()) continue;
-      for (const auto id : dependents->second) {
-        if (!affected.contains(id) && found.insert(id).second) pending.push_back(id);
-      }
-    }
+    auto found = dependents_.reachable_from(affected);
+    for (const auto id : affected) found.erase(id);
     return found;
   }
 
@@ -320,7 +316,7 @@ class FailureSearch {
   std::map<HostId, std::vector<std::size_t>> outages_on_;
   std::vector<std::vector<Contribution>> contributions_;  ///< by domain
   std::vector<std::size_t> candidates_;                   ///< the domains that can contribute to an outage
-  std::map<DeclId, std::vector<DeclId>> dependents_;
+  Digraph<DeclId> dependents_;
   std::vector<std::size_t> failed_;        ///< the domains of the current combination
   std::vector<std::size_t> failed_hosts_;  ///< by outage, for the current combination
   std::vector<Loss> losses_;

@@ -12,25 +12,13 @@ diagnostics::Diagnostic& report_missing_pin(const std::string& subject, Span spa
 
 MissingPins with_dependents(const model::Model& model, MissingPins pins) {
   if (pins.empty()) return pins;
-  std::multimap<model::DeclId, model::DeclId> users;
-  for (const auto& edge : model.edges) {
-    if (edge.kind == model::EdgeKind::builds ||
-        (edge.kind == model::EdgeKind::starts && (model[edge.from].kind == schema::BlockType::app ||
-                                                  model[edge.from].kind == schema::BlockType::job))) {
-      users.emplace(edge.to, edge.from);
-    }
-  }
-  std::vector<model::DeclId> pending;
-  for (const auto& [id, missing] : pins) pending.push_back(id);
-  while (!pending.empty()) {
-    const auto used = pending.back();
-    pending.pop_back();
-    for (auto [user, end] = users.equal_range(used); user != end; ++user) {
-      auto& inherited = pins[user->second];
-      const auto before = inherited.size();
-      inherited.insert(pins[used].begin(), pins[used].end());
-      if (inherited.size() > before) pending.push_back(user->second);
-    }
+  const auto users = model::dependents(model, [&](const model::Edge& edge) {
+    const auto kind = model[edge.from].kind;
+    const bool is_scheduled = kind == schema::BlockType::app || kind == schema::BlockType::job;
+    return edge.kind == model::EdgeKind::builds || (edge.kind == model::EdgeKind::starts && is_scheduled);
+  });
+  for (const auto& [id, missing] : MissingPins(pins)) {
+    for (const auto user : users.reachable_from({id})) pins[user].insert(missing.begin(), missing.end());
   }
   return pins;
 }

@@ -1,24 +1,11 @@
 #include "compiler/images/users.h"
 
 #include <algorithm>
-#include <set>
 
 namespace herdc::image {
 namespace {
 
 using model::DeclId;
-
-void add_users(const model::Model& model, DeclId image, std::set<DeclId>& seen, Users& users) {
-  if (!seen.insert(image).second) return;
-  for (const auto& edge : model.edges) {
-    if (edge.to != image || edge.kind != model::EdgeKind::builds || !model[edge.from].in_use) continue;
-    if (model[edge.from].library) {
-      add_users(model, edge.from, seen, users);
-    } else {
-      users.emplace(edge.from, edge.span);
-    }
-  }
-}
 
 /// Returns whether `image` is generated only when it is used. A project with one cluster builds all of its
 /// images.
@@ -31,9 +18,18 @@ bool is_on_demand(const model::Model& model, DeclId image) {
 }  // namespace
 
 Users users_of(const model::Model& model, DeclId image) {
-  std::set<DeclId> seen;
+  const auto is_use = [&](const model::Edge& edge) {
+    return edge.kind == model::EdgeKind::builds && model[edge.from].in_use;
+  };
+  const auto to_library_users = model::dependents(
+      model, [&](const model::Edge& edge) { return is_use(edge) && model[edge.from].library; });
+  const auto images = to_library_users.reachable_from({image});
   Users users;
-  add_users(model, image, seen, users);
+  for (const auto& edge : model.edges) {
+    if (is_use(edge) && !model[edge.from].library && images.contains(edge.to)) {
+      users.emplace(edge.from, edge.span);
+    }
+  }
   return users;
 }
 

@@ -77,27 +77,33 @@ Span field_span(const Declaration& d, schema::FieldId field) {
   return value != nullptr && value->span.known() ? value->span : d.span;
 }
 
+Digraph<DeclId> dependencies(const Model& model, const EdgeFilter& filter) {
+  Digraph<DeclId>::Arcs arcs;
+  for (const auto& edge : model.edges) {
+    if (filter(edge)) arcs.emplace_back(edge.from, edge.to);
+  }
+  return Digraph<DeclId>(arcs);
+}
+
+Digraph<DeclId> dependents(const Model& model, const EdgeFilter& filter) {
+  Digraph<DeclId>::Arcs arcs;
+  for (const auto& edge : model.edges) {
+    if (filter(edge)) arcs.emplace_back(edge.to, edge.from);
+  }
+  return Digraph<DeclId>(arcs);
+}
+
 std::vector<DeclId> valid_of_kind(const Model& model, schema::BlockType kind) {
   if (std::ranges::all_of(model.declarations, &Declaration::valid)) return model.of_kind(kind);
-  std::multimap<DeclId, DeclId> users;
-  for (const auto& edge : model.edges) {
-    if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||
-        model[edge.to].kind == schema::BlockType::secret) {
-      users.emplace(edge.to, edge.from);
-    }
+  const auto users = dependents(model, [&](const Edge& edge) {
+    return edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||
+           model[edge.to].kind == schema::BlockType::secret;
+  });
+  std::set<DeclId> with_errors;
+  for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
+    if (!model[id].valid) with_errors.insert(id);
   }
-  std::set<DeclId> invalid;
-  std::vector<DeclId> stack;
-  for (std::uint32_t i = 0; i < model.declarations.size(); ++i) {
-    if (!model[DeclId{i}].valid && invalid.insert(DeclId{i}).second) stack.push_back(DeclId{i});
-  }
-  while (!stack.empty()) {
-    const auto id = stack.back();
-    stack.pop_back();
-    for (auto [user, last] = users.equal_range(id); user != last; ++user) {
-      if (invalid.insert(user->second).second) stack.push_back(user->second);
-    }
-  }
+  const auto invalid = users.reachable_from(with_errors);
   auto found = model.of_kind(kind);
   std::erase_if(found, [&](DeclId id) { return invalid.contains(id); });
   return found;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -8,6 +9,7 @@
 
 #include "compiler/model/value.h"
 #include "compiler/support/base/file_system.h"
+#include "compiler/support/digraph/digraph.h"
 
 namespace herdc::model {
 
@@ -264,6 +266,13 @@ void index_kinds(Model& model);
 /// Returns the span of a field's value, or that of the declaration if the field is absent. This is for fields
 /// that are chosen at run time; otherwise use views.h.
 Span field_span(const Declaration& declaration, schema::FieldId field);
+
+using EdgeFilter = std::function<bool(const Edge&)>;
+
+/// Returns the dependency graph, with those edges that pass `filter`. An arc leads to a dependency.
+Digraph<DeclId> dependencies(const Model& model, const EdgeFilter& filter);
+/// Returns the reverse of that graph, in which an arc leads to a dependent.
+Digraph<DeclId> dependents(const Model& model, const EdgeFilter& filter);
 
 /// Works like `Model::of_kind`, but skips declarations that are invalid or that use an invalid image, volume
 /// or secret, directly or indirectly.

@@ -35,36 +35,29 @@ std::string folder_of(std::string_view path) {
   return std::string(slash == std::string_view::npos ? "" : path.substr(0, slash));
 }
 
-/// Returns, for each folder, the folders from which its modules import. An indented `import` is conditional,
-/// and does not count.
-std::map<std::string, std::set<std::string>> read_imports() {
+/// Returns a graph whose arcs lead from each folder to those from which its modules import. An indented
+/// `import` is conditional, and does not count.
+Digraph<std::string> read_imports() {
   static constexpr std::string_view keyword = "\nimport ";
-  std::map<std::string, std::set<std::string>> imports;
+  Digraph<std::string>::Arcs imports;
   for (const auto& [path, text] : all_files()) {
-    auto& folders = imports[folder_of(path)];
     auto rest = text;
     for (auto start = rest.find(keyword); start != std::string_view::npos; start = rest.find(keyword)) {
       rest.remove_prefix(start + keyword.size());
       for (const auto& module : split(rest.substr(0, rest.find('\n')), " ")) {
-        folders.insert(folder_of(module));
+        imports.emplace_back(folder_of(path), folder_of(module));
       }
     }
   }
-  return imports;
+  return Digraph<std::string>(imports);
 }
 
 /// Returns the folder of `module` and those that it needs.
 std::set<std::string> folders_for(std::string_view module) {
   static const auto imports = read_imports();
-  std::set<std::string> folders;
-  std::vector pending = {folder_of(module)};
-  while (!pending.empty()) {
-    const auto folder = pending.back();
-    pending.pop_back();
-    HERDC_ASSERT(imports.contains(folder), "the runtime must have the folder " + folder);
-    if (folders.insert(folder).second) std::ranges::copy(imports.at(folder), std::back_inserter(pending));
-  }
-  return folders;
+  HERDC_ASSERT(all_files().contains(std::string(module) + ".sh"),
+               fmt::format("the runtime must have {}", module));
+  return imports.reachable_from({folder_of(module)});
 }
 
 constexpr const char* entry_point = "runtime/import.sh";

@@ -23,7 +23,7 @@ FENCES = {
     "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp",
                   "compiler/tools/lsp/server.cpp"],
     "nettle/": ["compiler/support/base/hash.cpp", "compiler/remote/vault.cpp"],
-    "boost/": ["compiler/model/graph/dependency_graph.cpp"],
+    "boost/": ["compiler/support/digraph/digraph.cpp"],
     "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp", "compiler/cli/option_sets.h"],
     "toml++/": ["compiler/tools/report/selection.cpp", "compiler/static_libraries.cpp"],
     "yaml-cpp/": ["compiler/support/base/data_yaml.cpp", "compiler/formats/artifact/document.cpp",

@@ -16,21 +16,23 @@ bool is_plain_start(const Step& step) {
   return step.handover == HandoverRole::none && !service.adopts && !service.job && !service.is_proxy;
 }
 
-/// Returns whether `service` starts after one of `others`, directly or through further services.
-bool waits_for_any(const Deployment::Service& service, const Services& others, const Deployment& cluster) {
-  std::vector pending = {&service};
-  Services visited;
-  while (!pending.empty()) {
-    const auto* current = pending.back();
-    pending.pop_back();
-    if (others.contains(current)) return true;
-    // The services are in start order, so an earlier one waits for none of `others`.
-    if (current < *others.begin() || !visited.insert(current).second) continue;
-    for (const auto& name : current->after) {
-      if (const auto* dependency = cluster.find_service(name)) pending.push_back(dependency);
+using StartOrder = Digraph<const Deployment::Service*>;
+
+/// Returns a graph whose arcs lead from each service to those that start before it.
+StartOrder start_order_of(const Deployment& cluster) {
+  StartOrder::Arcs arcs;
+  for (const auto& service : cluster.services) {
+    for (const auto& name : service.after) {
+      if (const auto* dependency = cluster.find_service(name)) arcs.emplace_back(&service, dependency);
     }
   }
-  return false;
+  return StartOrder(arcs);
+}
+
+/// Returns whether `service` starts after one of `others`, directly or through further services.
+bool waits_for_any(const Deployment::Service& service, const Services& others, const StartOrder& order) {
+  const auto earlier = order.reachable_from({&service});
+  return std::ranges::any_of(others, [&](const auto* other) { return earlier.contains(other); });
 }
 
 /// The first service that mounts a volume creates it, and decides its owner.
@@ -44,6 +46,7 @@ bool shares_volume(const Deployment::Service& service, const Services& others) {
 }  // namespace
 
 std::vector<Stage> merge_independent_starts(std::vector<Stage> stages, const Deployment& cluster) {
+  const auto order = start_order_of(cluster);
   std::vector<Stage> merged;
   Services starting;  // those of the last stage, if it can take further ones
   for (auto& stage : stages) {
@@ -55,7 +58,7 @@ std::vector<Stage> merge_independent_starts(std::vector<Stage> stages, const Dep
 
     const auto& service = *std::get<UpdateService>(stage.front().work).service;
     const bool has_room = !starting.empty() && starting.size() < max_concurrent_starts;
-    if (!has_room || waits_for_any(service, starting, cluster) || shares_volume(service, starting)) {
+    if (!has_room || waits_for_any(service, starting, order) || shares_volume(service, starting)) {
       starting.clear();
       merged.emplace_back();
     }

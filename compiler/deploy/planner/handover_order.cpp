@@ -135,28 +135,32 @@ class HandoverOrder {
   /// The kinds of requirements in the start order, from the strongest to the weakest.
   enum class Dependency { job, service, proxy };
 
-  /// Returns what a stage waits for, also through services that do not change.
-  Names needs_of(const Step& step) const {
-    std::vector<std::string> pending;
+  /// Returns a graph whose arcs lead from each service that does not change to those that start before it.
+  Digraph<std::string> dependencies_of_unchanged() const {
+    Digraph<std::string>::Arcs arcs;
+    for (const auto& service : cluster_.services) {
+      if (starting_.contains(service.name)) continue;
+      for (const auto& earlier : service.after) arcs.emplace_back(service.name, earlier);
+    }
+    return Digraph<std::string>(arcs);
+  }
+
+  /// Returns the services that a stage waits for, also through the `unchanged` ones.
+  Names needs_of(const Step& step, const Digraph<std::string>& unchanged) const {
+    Names direct;
     if (const auto* launch = step.as<Launch>()) {
-      pending.push_back(launch->launcher->name);
+      direct.insert(launch->launcher->name);
       for (const auto& workload : launch->launcher->workloads | std::views::values) {
-        pending.insert(pending.end(), workload.after.begin(), workload.after.end());
+        direct.insert(workload.after.begin(), workload.after.end());
       }
     } else if (step.is<ProvisionAgent>()) {
-      for (const auto& launcher : cluster_.launchers) pending.push_back(launcher.name);
+      for (const auto& launcher : cluster_.launchers) direct.insert(launcher.name);
     } else if (const auto* service = cluster_.find_service(step.name());
                service != nullptr && step.is<UpdateService, ChangeMembers>()) {
-      pending.assign(service->after.begin(), service->after.end());
+      direct = service->after;
     }
-    Names needs;
-    while (!pending.empty()) {
-      const auto* service = cluster_.find_service(pending.back());
-      pending.pop_back();
-      if (service != nullptr && needs.insert(service->name).second && !starting_.contains(service->name)) {
-        pending.insert(pending.end(), service->after.begin(), service->after.end());
-      }
-    }
+    auto needs = unchanged.reachable_from(direct);
+    std::erase_if(needs, [&](const auto& name) { return cluster_.find_service(name) == nullptr; });
     return needs;
   }
 
@@ -168,10 +172,11 @@ class HandoverOrder {
   }
 
   void require_start_order(Dependency kind) {
+    const auto unchanged = dependencies_of_unchanged();
     Positions schedulers;  // the agents and launches so far, which keep their order
     for (Position position = 0; position < stages_.size(); ++position) {
       const auto& step = stages_[position].front();
-      for (const auto& needed : needs_of(step)) {
+      for (const auto& needed : needs_of(step, unchanged)) {
         if (dependency_between(needed, step) != kind) continue;
         auto earlier = find(starting_, {needed});
         earlier.erase(earlier.lower_bound(position), earlier.end());

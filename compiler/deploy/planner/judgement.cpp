@@ -133,18 +133,15 @@ class ProblemFinder {
 }  // namespace
 
 Names dependents_of(const Scope& scope) {
-  const auto selected = selection_of(scope);
-  Names dependents;
-  std::vector<std::string> pending(selected.begin(), selected.end());
-  while (!pending.empty()) {
-    const auto users = scope.cluster.dependents.find(pending.back());
-    pending.pop_back();
-    if (users == scope.cluster.dependents.end()) continue;
-    for (const auto& user : users->second) {
-      if (selected.contains(user) || scope.cluster.unpinned.contains(user)) continue;
-      if (dependents.insert(user).second) pending.push_back(user);
+  Digraph<std::string>::Arcs to_users;
+  for (const auto& [name, users] : scope.cluster.dependents) {
+    for (const auto& user : users) {
+      if (!scope.cluster.unpinned.contains(user)) to_users.emplace_back(name, user);
     }
   }
+  const auto selected = selection_of(scope);
+  auto dependents = Digraph<std::string>(to_users).reachable_from(selected);
+  for (const auto& name : selected) dependents.erase(name);
   return dependents;
 }
 

@@ -4,12 +4,14 @@
 #include <set>
 #include <vector>
 
+#include "compiler/support/digraph/digraph.h"
+
 namespace herdc::deploy {
 
 /// A partial order of the numbers below some count.
 class Precedence {
  public:
-  explicit Precedence(std::size_t count) : successors_(count) {}
+  explicit Precedence(std::size_t count) : graph_(count) {}
 
   /// Makes `earlier` precede `later`. Returns false, and changes nothing, if that would close a cycle.
   bool require(std::size_t earlier, std::size_t later);
@@ -20,7 +22,7 @@ class Precedence {
   std::vector<std::size_t> sort(const std::vector<int>& ranks) const;
 
  private:
-  std::vector<std::set<std::size_t>> successors_;
+  IndexGraph graph_;  ///< an arc leads to a later number
 };
 
 }  // namespace herdc::deploy

@@ -202,10 +202,9 @@ class EdgeBuilder {
   /// Makes each service start after the services that its images and volumes read.
   void add_indirect_start_edges() {
     if (service_reads_.empty()) return;
-    std::multimap<DeclId, DeclId> uses;
-    for (const auto& edge : model_.edges) {
-      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts) uses.emplace(edge.from, edge.to);
-    }
+    const auto uses = model::dependencies(model_, [](const model::Edge& edge) {
+      return edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts;
+    });
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
       if (runs_on_hosts(model_[id])) {
         for (const auto& [path, used] : transitive_uses(id, uses)) add_start_edges(id, used);
@@ -214,16 +213,10 @@ class EdgeBuilder {
   }
 
   /// The result is keyed by path, so that the edges do not depend on the order of declarations.
-  std::map<std::string_view, DeclId> transitive_uses(DeclId service,
-                                                     const std::multimap<DeclId, DeclId>& uses) const {
+  std::map<std::string_view, DeclId> transitive_uses(DeclId service, const Digraph<DeclId>& uses) const {
     std::map<std::string_view, DeclId> used;
-    std::vector<DeclId> pending{service};
-    while (!pending.empty()) {
-      const auto id = pending.back();
-      pending.pop_back();
-      for (auto [use, end] = uses.equal_range(id); use != end; ++use) {
-        if (used.emplace(model_[use->second].path, use->second).second) pending.push_back(use->second);
-      }
+    for (const auto id : uses.reachable_from({service})) {
+      if (id != service) used.emplace(model_[id].path, id);
     }
     return used;
   }
@@ -267,24 +260,13 @@ std::size_t count_dependencies(const Evaluator& ev, DeclId id) {
 }
 
 void mark_reachable(Model& model, const std::function<bool(DeclId)>& follow) {
-  std::multimap<DeclId, DeclId> unused_edges;
-  std::vector<DeclId> pending;
-  for (const auto& edge : model.edges) {
-    if (model[edge.from].in_use) {
-      pending.push_back(edge.to);
-    } else {
-      unused_edges.emplace(edge.from, edge.to);
-    }
+  const auto to_unused = model::dependencies(
+      model, [&](const model::Edge& edge) { return !model[edge.to].in_use && follow(edge.to); });
+  std::set<DeclId> used;
+  for (const auto id : to_unused.nodes()) {
+    if (model[id].in_use) used.insert(id);
   }
-  while (!pending.empty()) {
-    const auto id = pending.back();
-    pending.pop_back();
-    if (model[id].in_use || !follow(id)) continue;
-    model.declarations[id].in_use = true;
-    for (auto [edge, end] = unused_edges.equal_range(id); edge != end; ++edge) {
-      pending.push_back(edge->second);
-    }
-  }
+  for (const auto id : to_unused.reachable_from(used)) model.declarations[id].in_use = true;
 }
 
 }  // namespace herdc::sema

@@ -3,10 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/graph/adjacency_list.hpp>
-#include <boost/graph/strong_components.hpp>
-#include <boost/graph/topological_sort.hpp>
-#include <deque>
 #include <map>
 #include <set>
 
@@ -21,15 +17,13 @@ using model::Edge;
 using model::EdgeKind;
 using model::Model;
 
-using Boost = boost::adjacency_list<boost::setS, boost::vecS, boost::directedS>;
-
 /// The edges of one kind between a set of declarations. An arc leads from a declaration to its dependency.
 /// Vertices and arcs are sorted by emitted name, which makes the topological order deterministic.
 struct Subgraph {
   std::vector<DeclId> vertices;
   std::map<DeclId, std::size_t> index;
   std::map<std::pair<std::size_t, std::size_t>, const Edge*> arcs;
-  Boost graph;
+  IndexGraph graph;
 
   Subgraph(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
       : vertices(std::move(sorted)), graph(vertices.size()) {
@@ -42,33 +36,20 @@ struct Subgraph {
   void add(DeclId dependent, DeclId dependency, const Edge& cause) {
     const auto from = index.find(dependent), to = index.find(dependency);
     if (from == index.end() || to == index.end()) return;
-    if (arcs.emplace(std::pair{from->second, to->second}, &cause).second) {
-      add_edge(from->second, to->second, graph);
-    }
+    arcs.emplace(std::pair{from->second, to->second}, &cause);
+    graph.add_arc(from->second, to->second);
   }
 };
 
-/// Returns the shortest cycle through `start` within its strongly connected component.
-std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t start,
-                                        const std::vector<int>& component) {
-  std::map<std::size_t, std::size_t> came_from;
-  std::deque<std::size_t> queue{start};
-  while (!queue.empty()) {
-    const auto at = queue.front();
-    queue.pop_front();
-    for (const auto next : boost::make_iterator_range(adjacent_vertices(at, subgraph.graph))) {
-      if (component[next] != component[start] || came_from.contains(next)) continue;
-      came_from[next] = at;
-      if (next == start) break;
-      queue.push_back(next);
-    }
-    if (came_from.contains(start)) break;
-  }
+/// Returns the shortest cycle through `start`, which must be on one.
+std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t start) {
+  const auto& graph = subgraph.graph;
+  const auto reached = graph.reachable_from({start});
+  const auto last = *std::ranges::find_if(reached, [&](auto vertex) { return graph.has_arc(vertex, start); });
+  auto path = graph.shortest_path(start, last);
+  path.push_back(start);
   std::vector<const Edge*> cycle;
-  for (auto at = start; cycle.empty() || at != start; at = came_from[at]) {
-    cycle.push_back(subgraph.arcs.at({came_from[at], at}));
-  }
-  std::reverse(cycle.begin(), cycle.end());
+  for (std::size_t i = 1; i < path.size(); ++i) cycle.push_back(subgraph.arcs.at({path[i - 1], path[i]}));
   // Start at an `after` edge if there is one, because it is easier to remove than the use of a value.
   const auto explicit_edge =
       std::find_if(cycle.begin(), cycle.end(), [](const auto* edge) { return edge->named_in_after; });
@@ -112,17 +93,14 @@ void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Dia
 
 /// Reports one cycle per strongly connected component. Returns whether there was any.
 bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink& sink) {
-  std::vector<int> component(subgraph.vertices.size());
-  if (component.empty()) return false;
-  boost::strong_components(subgraph.graph, boost::make_iterator_property_map(
-                                               component.begin(), get(boost::vertex_index, subgraph.graph)));
-  std::map<int, std::vector<std::size_t>> groups;
+  const auto component = subgraph.graph.strong_components();
+  std::map<std::size_t, std::vector<std::size_t>> groups;
   for (std::size_t i = 0; i < component.size(); ++i) groups[component[i]].push_back(i);
   bool found = false;
   for (const auto& [id, members] : groups) {
     const auto start = members.front();  // the first by name
     if (members.size() == 1 && !subgraph.arcs.contains({start, start})) continue;
-    report_cycle(model, shortest_cycle(subgraph, start, component), sink);
+    report_cycle(model, shortest_cycle(subgraph, start), sink);
     found = true;
   }
   return found;
@@ -130,13 +108,9 @@ bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink&
 
 /// Returns a declaration with its direct and indirect dependencies.
 std::set<DeclId> with_dependencies(const Subgraph& subgraph, DeclId id) {
-  std::set found{id};
-  for (std::vector pending{subgraph.index.at(id)}; !pending.empty();) {
-    const auto direct = adjacent_vertices(pending.back(), subgraph.graph);
-    pending.pop_back();
-    for (const auto vertex : boost::make_iterator_range(direct)) {
-      if (found.insert(subgraph.vertices[vertex]).second) pending.push_back(vertex);
-    }
+  std::set<DeclId> found;
+  for (const auto vertex : subgraph.graph.reachable_from({subgraph.index.at(id)})) {
+    found.insert(subgraph.vertices[vertex]);
   }
   return found;
 }
@@ -164,15 +138,13 @@ std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, Edge
   Subgraph subgraph(vertices, model.edges, kind);
   if (!subgraph.arcs.empty() && report_cycles(model, subgraph, sink)) return {};
   start_joiners_first(model, subgraph);
-  std::vector<std::size_t> sorted;
-  boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
   if (direct != nullptr) {
     for (const auto& [arc, edge] : subgraph.arcs) (*direct)[edge->from].push_back(vertices[arc.second]);
   }
   std::map<DeclId, std::size_t> depths;
-  for (const auto vertex : sorted) {
+  for (const auto vertex : subgraph.graph.post_order()) {  // dependencies come first
     auto& depth = depths[vertices[vertex]];
-    for (const auto dependency : boost::make_iterator_range(adjacent_vertices(vertex, subgraph.graph))) {
+    for (const auto dependency : subgraph.graph.successors(vertex)) {
       depth = std::max(depth, depths.at(vertices[dependency]) + 1);
     }
   }
@@ -242,7 +214,6 @@ DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   graph.launch_order = order_of(schema::BlockType::app, EdgeKind::starts);
   // A cycle among the jobs of Chronos would crash each of its leaders.
   order_of(schema::BlockType::job, EdgeKind::starts);
-  graph.edges = model.edges;
   graph.order_origins = order_origins_of(model);
   return graph;
 }
@@ -252,7 +223,7 @@ std::string dump(const Model& model, const DependencyGraph& graph) {
   for (const auto id : graph.build_order) text += fmt::format("build {}\n", model[id].path);
   for (const auto id : graph.start_order) text += fmt::format("start {}\n", model[id].path);
   for (const auto id : graph.launch_order) text += fmt::format("launch {}\n", model[id].path);
-  for (const auto& edge : graph.edges) {
+  for (const auto& edge : model.edges) {
     text += fmt::format("{} {} {}\n", model[edge.from].path, model::to_text(edge.kind), model[edge.to].path);
   }
   return text;

@@ -14,7 +14,6 @@ struct DependencyGraph {
   std::vector<model::DeclId> build_order;   ///< Images, each after its base.
   std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
   std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
-  std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
   /// The direct dependencies of each service among the services, sorted by emitted name.
   std::map<model::DeclId, std::vector<model::DeclId>> starts_after;
   /// The spans that influence a declaration's depth: those of its direct and indirect dependencies.

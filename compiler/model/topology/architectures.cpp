@@ -46,18 +46,12 @@ Architectures::Architectures(const model::Model& model) {
   if (declared.size() == 1) fallback_ = {*declared.begin()};
   if (declared.size() <= 1) return;
 
-  std::multimap<DeclId, DeclId> needs;
-  for (const auto& edge : model.edges) {
-    if (edge.kind == model::EdgeKind::builds) needs.emplace(edge.from, edge.to);
-  }
+  const auto needs = model::dependencies(
+      model, [](const model::Edge& edge) { return edge.kind == model::EdgeKind::builds; });
   // Adds an architecture to `user`, and to all images that it needs directly or indirectly.
   const auto add = [&](DeclId user, const std::string& architecture) {
-    for (std::vector pending = {user}; !pending.empty();) {
-      const auto id = pending.back();
-      pending.pop_back();
-      if (std::ranges::count(mixed_[id], architecture) > 0) continue;
-      mixed_[id].push_back(architecture);
-      for (auto [need, end] = needs.equal_range(id); need != end; ++need) pending.push_back(need->second);
+    for (const auto id : needs.reachable_from({user})) {
+      if (std::ranges::count(mixed_[id], architecture) == 0) mixed_[id].push_back(architecture);
     }
   };
   Candidates schedulers(model);

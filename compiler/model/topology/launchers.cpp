@@ -114,20 +114,16 @@ bool is_deployable(const model::Model& model) {
 
 std::vector<DeclId> ordered_jobs(const model::Model& model, std::string_view engine) {
   const auto jobs = model::of_kind_on(model, schema::BlockType::job, engine);
-  std::multimap<DeclId, DeclId> earlier;
+  std::map<DeclId, IndexGraph::Vertex> vertices;
+  for (const auto id : jobs) vertices.emplace(id, vertices.size());
+  IndexGraph earlier(jobs.size());
   for (const auto& edge : model.edges) {
-    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == schema::BlockType::job) {
-      earlier.emplace(edge.from, edge.to);
+    if (edge.kind == model::EdgeKind::starts && vertices.contains(edge.from) && vertices.contains(edge.to)) {
+      earlier.add_arc(vertices.at(edge.from), vertices.at(edge.to));
     }
   }
   std::vector<DeclId> order;
-  std::set<DeclId> pending(jobs.begin(), jobs.end());
-  const auto visit = [&](const auto& self, DeclId id) -> void {
-    if (pending.erase(id) == 0) return;
-    for (auto [entry, end] = earlier.equal_range(id); entry != end; ++entry) self(self, entry->second);
-    order.push_back(id);
-  };
-  for (const auto id : jobs) visit(visit, id);
+  for (const auto vertex : earlier.post_order()) order.push_back(jobs[vertex]);
   return order;
 }
 

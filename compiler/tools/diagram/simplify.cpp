@@ -43,18 +43,9 @@ std::vector<std::size_t> find_nodes(const Picture& picture, const std::string& n
 /// Adds all nodes that are reachable from `start` along edges in one direction.
 void follow(const Picture& picture, std::size_t start, std::size_t Edge::* from, std::size_t Edge::* to,
             Kept& kept) {
-  std::multimap<std::size_t, std::size_t> next;
-  for (const auto& edge : picture.edges) next.emplace(edge.*from, edge.*to);
-  Kept seen{start};
-  std::vector<std::size_t> stack{start};
-  while (!stack.empty()) {
-    const auto at = stack.back();
-    stack.pop_back();
-    for (auto [edge, last] = next.equal_range(at); edge != last; ++edge) {
-      if (seen.insert(edge->second).second) stack.push_back(edge->second);
-    }
-  }
-  kept.merge(seen);
+  Digraph<std::size_t>::Arcs arcs;
+  for (const auto& edge : picture.edges) arcs.emplace_back(edge.*from, edge.*to);
+  kept.merge(Digraph<std::size_t>(arcs).reachable_from({start}));
 }
 
 void keep_nodes(Picture& picture, const Kept& kept) {
