@@ -16,8 +16,8 @@ namespace {
 constexpr const char* help_summary = "Show this help and exit";
 
 /// Indexed by `Topic`.
-constexpr std::array headings = {"Start a project", "Write and compile", "Review",
-                                 "Deploy",          "Operate",           "Get help"};
+constexpr std::array headings = {"Start a project", "Write the source", "Review",
+                                 "Deploy",          "Operate",          "Get help"};
 
 std::vector<std::string> command_names() {
   std::vector<std::string> names;
@@ -93,6 +93,26 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   return exit_fatal;
 }
 
+/// Returns the list of commands. The footer names the two options, so that the commands come first.
+std::string overview(CLI::App& app) {
+  for (auto* option : app.get_options()) option->group("");
+  return app.help();
+}
+
+/// Returns the help of a command. The short form has only the common options, which are in no named group.
+std::string help_of(CLI::App& command, bool is_short) {
+  const auto common_group = command.get_help_ptr()->get_group();
+  bool hides_options = false;
+  for (auto* option : command.get_options()) {
+    if (!is_short || option->get_group() == common_group) continue;
+    hides_options = true;
+    command.remove_option(option);
+  }
+  const auto text = command.help("herdc");
+  if (!hides_options) return text;
+  return fmt::format("{}\nRun `herdc {} --help` to see all options.\n", text, command.get_name());
+}
+
 int reject_arguments(const Command& command, Environment& environment) {
   environment.err << fmt::format("herdc: `herdc {}` takes no arguments after `--`\n", command.name);
   environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command.name);
@@ -144,6 +164,7 @@ std::vector<CommandUsage> usage() {
     commands.push_back({std::string(command.name), std::string(command.summary), {}});
     for (const auto* option : app.get_options()) commands.back().options.push_back(usage_of(*option));
   }
+  std::ranges::sort(commands, {}, &CommandUsage::name);
   return commands;
 }
 
@@ -167,11 +188,11 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   app.footer(
       "Exit status:\n  0  success\n  1  errors or differences were reported\n  2  invalid usage, or the "
       "command could not run\n\n"
-      "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.");
+      "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.\n"
+      "`herdc COMMAND -h` shows the common options, `--help` all of them, and `herdc --version` the "
+      "version.");
   const Command* selected = nullptr;
-  std::vector commands(all_commands().begin(), all_commands().end());
-  std::ranges::stable_sort(commands, {}, &Command::topic);
-  for (const auto& command : commands) {
+  for (const auto& command : all_commands()) {
     auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
     subcommand->group(headings[static_cast<std::size_t>(command.topic)]);
     command.add_options(*subcommand, options);
@@ -191,7 +212,7 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     subcommand->callback([&selected, &command] { selected = &command; });
   }
   if (words.empty()) {
-    environment.err << app.help();
+    environment.err << overview(app);
     return exit_fatal;
   }
   const auto* named = find_command(words.front());
@@ -211,7 +232,8 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     return exit_success;
   } catch (const CLI::CallForHelp&) {
     const auto chosen = app.get_subcommands();
-    environment.out << (chosen.empty() ? app.help() : chosen.front()->help("herdc"));
+    const bool is_short = std::find(words.begin(), end, "--help") == end;
+    environment.out << (chosen.empty() ? overview(app) : help_of(*chosen.front(), is_short));
     return exit_success;
   } catch (const CLI::ParseError& error) {
     return usage_error(app, error, words, environment);

@@ -24,7 +24,7 @@ struct Command {
   bool takes_arguments = false;  ///< after `--`
 };
 
-/// Returns all commands, sorted by name.
+/// Returns all commands, in the order of `herdc --help`.
 std::span<const Command> all_commands();
 
 }  // namespace herdc::cli

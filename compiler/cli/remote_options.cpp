@@ -7,6 +7,11 @@
 namespace herdc::cli {
 namespace {
 
+/// Lists options under a heading of `--help`, which also hides them from `-h`.
+void group_options(CLI::App& app, const char* heading, std::initializer_list<const char*> names) {
+  for (const auto* name : names) app.get_option(name)->group(heading);
+}
+
 /// Adds the options of the commands that run one cluster.
 void add_cluster(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
@@ -15,6 +20,7 @@ void add_cluster(CLI::App& app, Options& options) {
   app.add_option("--cluster", options.remote.cluster, "Cluster to use, if the project has several")
       ->type_name("NAME");
   add_color(app, options);
+  group_options(app, "Compilation", {"--param", "--max", "--cluster", "--color"});
 }
 
 /// Adds a repeatable option whose values may contain commas.
@@ -167,6 +173,7 @@ void add_change(CLI::App& app, Options& options) {
             "Bypass the rolling-update gates of these services");
   add_names(app, "--skip-route-check", "PROXY", remote.skipped_route_checks,
             "Continue although routes of these proxies have no working server");
+  group_options(app, "Overrides", {"--break-lock", "--init-volume", "--skip-gate", "--skip-route-check"});
   add_script_options(app, remote);
 }
 
@@ -195,6 +202,8 @@ void add_rollout(CLI::App& app, Options& options) {
       ->check(has_form("[^=]+=HERD[0-9]{4}", "NAME=CODE, as in db=HERD7053"));
   add_names(app, "--replace", "DEPLOYMENT", remote.replaced,
             "Replace this deployment although the checkout lacks its commit; the refusal shows the ID");
+  group_options(app, "Data", {"--move", "--restore", "--allow-data-change", "--delete-old-copy"});
+  group_options(app, "Overrides", {"--start", "--skip-check", "--replace"});
   add_secret_options(app, remote);
   app.add_option(
          "--secrets-directory", remote.secrets_directory,
@@ -251,6 +260,9 @@ void add_deploy(CLI::App& app, Options& options) {
   app.add_option("--signing-key", remote.signing_key,
                  "SSH key that signs new builds [default: one from herd.signers in the agent or in ~/.ssh]")
       ->type_name("FILE");
+  group_options(app, "New hosts and existing containers",
+                {"--adopt", "--discard-changes", "--take-over", "--accept-new-host"});
+  group_options(app, "Images", {"--rebuild", "--build-network", "--build-host", "--signing-key"});
 }
 
 void add_rollback(CLI::App& app, Options& options) {

@@ -1,4 +1,6 @@
 """Commands, flags, help, exit codes, colour."""
+import re
+
 from herdc import Case, main
 
 COMMANDS = ["build", "check", "explain", "graph", "init", "lineage", "lock", "test"]
@@ -53,6 +55,18 @@ class Usage(Case):
         everything = self.herdc("--help").out
         for command in COMMANDS:
             self.assertIn(command, everything)
+
+    def test_the_help_starts_with_what_people_use(self):
+        listed = re.findall(r"^  (\S+)  +[A-Z]", self.herdc("--help").out, re.MULTILINE)
+        self.assertEqual(listed[:3], ["init", "check", "build"])
+
+        short, full = (self.herdc("deploy", option).out for option in ("-h", "--help"))
+        self.assertEqual(re.findall(r"^  (?:-\w,)?--([a-z-]+)", short, re.MULTILINE),
+                         ["help", "env", "dry-run", "wait", "verbose", "format", "limit", "only", "yes", "prune",
+                          "locked"])
+        self.assertIn("`herdc deploy --help`", short)
+        self.assertRegex(full, r"\nData:\n  --move ")
+        self.assertEqual(self.herdc("fmt", "-h").out, self.herdc("fmt", "--help").out)
 
     def test_version(self):
         result = self.herdc("--version")
