@@ -123,7 +123,8 @@ void validate_order(const model::Model& model, DiagnosticSink& sink, std::vector
 void validate_scheduler(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
   const auto& scheduler = model[model::scheduler_of(*job)];
   if (scheduler.valid && !schema::traits_of(model::engine_of(scheduler)).runs_jobs) {
-    sink.report(catalog::not_a_scheduler, job.on().span(), scheduler.path)
+    sink.report(catalog::invalid_scheduler, job.on().span(), job->path,
+                fmt::format("`{}` cannot run jobs", scheduler.path))
         .with_hint(
             "name one host, an app from `std.chronos.app`, a service from `std.nomad.server` or a "
             "`kubernetes` block");

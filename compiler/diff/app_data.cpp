@@ -177,7 +177,7 @@ class AppDataCheck {
 
   void add(const DataLoss& loss) {
     const auto& name = loss.user->declaration->name;
-    // No declaration helps if the scheduler rejects the change (HERD7033, HERD7056).
+    // No declaration helps if the scheduler rejects the change (HERD7033).
     const bool is_rejected = std::ranges::any_of(context_.resource_changes, [&](const auto& planned) {
       return planned.name == name && planned.action == backend::Action::refuse;
     });

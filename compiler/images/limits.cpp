@@ -49,7 +49,7 @@ void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
     if (!field) return;
     const auto [amount, text] = measure(*field);
     if (amount >= min && amount <= max) return;
-    sink.report(catalog::engine_limit, field.span(), name, text, range)
+    sink.report(catalog::platform_limit, field.span(), name, text, "Docker", fmt::format("a value {}", range))
         .with_fix(diagnostics::removal_fix(field.span()));
   };
   const model::Workload workload(declaration);

@@ -89,8 +89,8 @@ class RunOptionBuilder {
     check_tmpfs_path(path, tmpfs.span());
     const auto size = tmpfs.size();
     if (size && size->count < 4096) {
-      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(*size),
-                   "of at least 4k (0 means unlimited)");
+      sink_.report(catalog::platform_limit, tmpfs.span(), "size", docker_size(*size), "Docker",
+                   "a value of at least 4k (0 means unlimited)");
     }
     auto text = path + (size ? ":size=" + tmpfs_size(*size) : ":rw");
     const auto owner = data_owner(model_, workload_);

@@ -92,7 +92,7 @@ external = { provider = "dvdi", name = "data", size = 2, shared = true
                             'health { command = "true" }, health_checks = [{ command = "false" }]')
         self.assert_refused(6313, "less than its interval", "ports { http = 80 }, readiness { interval = 5s }")
         self.assert_refused(6324, "no port", 'readiness = "/ready"')
-        self.assert_refused(6310, "container.type", MESOS + ', marathon { container = { type = "MESOS" } }')
+        self.assert_refused(6104, "container.type", MESOS + ', marathon { container = { type = "MESOS" } }')
         for text, app, volume in (("only one instance", "instances = 2", '"rexray"'),
                                   ("cannot run twice", "upgrade { minimum_health_capacity = 0 }", '"rexray"'),
                                   ("require the Mesos containerizer", "", '{ driver = "rexray", size = 1GiB }'),

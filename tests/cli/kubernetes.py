@@ -97,7 +97,7 @@ class Changes(Kubernetes):
 
     def test_resized_volume(self):
         self.edit(("20GiB", "40GiB"))
-        self.assert_one(self.herdc("plan"), "HERD7056")
+        self.assert_one(self.herdc("plan"), "HERD7033")
 
     def test_first_volume(self):
         self.assertRegex(self.plan(("  env {", '  mounts { "/data" = data }\n  env {')),

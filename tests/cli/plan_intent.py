@@ -90,7 +90,7 @@ class Intent(Plan):
 
     def test_what_cannot_be_suppressed(self):
         self.edit(("# one", '\n  allow HERD7036 because "x"'), ("let m", 'allow HERD7031 because "x"\nlet m'))
-        self.assertEqual(re.findall(r"error\[(\w+)", self.errors(1)), ["HERD1073", "HERD2021"])
+        self.assertEqual(re.findall(r"error\[(\w+)", self.errors(1)), ["HERD1070", "HERD2021"])
 
 
 if __name__ == "__main__":

@@ -127,7 +127,7 @@ class Diagnostics(Project):
     def test_suppression(self):
         text = self.apply_action(PROJECT.replace('  allow HERD4211 because "this is a test"\n', ""), "suppress")
         self.assertIn("std.postgres.server {\n  allow HERD4211 because", text)
-        self.assertIn("HERD1073", [found["code"] for found in self.client.check(self.main, text)])
+        self.assertIn("HERD1070", [found["code"] for found in self.client.check(self.main, text)])
         self.assertEqual(self.client.check(self.main, text.replace('because ""', 'because "a reason"')), [])
 
 

@@ -44,7 +44,7 @@ TEST_CASE("the body of a block with an invalid header is still checked") {
   CHECK(ParsedSource("service zoo keeper {\n  memory: 2GiB\n  env {\n    A =\n  }\n}\n").codes() ==
         Codes{1057, 1053, 1050});
   CHECK(ParsedSource("service a extends b {\n  x = 1\n}\nlet y = 2\n").codes() == Codes{1061});
-  CHECK(ParsedSource("component service { x = }\n").codes() == Codes{1074, 1050});
+  CHECK(ParsedSource("component service { x = }\n").codes() == Codes{1070, 1050});
 }
 
 TEST_CASE("a valid body is not marked as broken") {

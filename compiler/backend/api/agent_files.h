@@ -30,7 +30,7 @@ inline std::vector<PrivateEntry> private_entries(const model::Model& model, mode
                                                  DiagnosticSink& sink) {
   const auto check_agent_secret = [&](model::SecretView secret, Span use) {
     if (secret.marathon()) {
-      sink.report(catalog::secret_of_marathon, use, secret->path)
+      sink.report(catalog::only_for_apps, use, "Marathon's secret", secret->path)
           .with_note(secret->span, "the secret is declared here")
           .with_hint("agents need a secret without `marathon`");
     }

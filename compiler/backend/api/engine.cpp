@@ -1,11 +1,14 @@
 #include "compiler/backend/api/engine.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "compiler/backend/api/backend.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::backend {
 namespace {
@@ -57,14 +60,16 @@ class SupportCheck {
     const auto name = field.owner == workload_->kind
                           ? std::string(field.name)
                           : std::string(schema::info(field.owner).name) + "." + std::string(field.name);
-    sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, name)
+    sink_
+        .report(catalog::unsupported_by_engine, value.span, workload_->path, title_,
+                fmt::format("`{}`", printable(name)))
         .with_hint(support.note.empty() ? "remove the field, or choose another scheduler with `on`"
                                         : std::string(support.note));
   }
 
   void check_value(const model::Value& value) {
     if (value.has_secrets && !engine_.assembles_secrets) {
-      sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, "\\(SECRET)")
+      sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, "`\\(SECRET)`")
           .with_hint("store the whole string as a secret, or choose another scheduler with `on`");
     } else if (value.has_secrets) {
       for (const auto secret : model::secrets_in(model_, model::View(value))) check_fields(*secret);

@@ -115,7 +115,8 @@ class JobBuilder {
 
  private:
   void refuse(Span span, const std::string& what, std::string_view hint) {
-    sink_.report(catalog::unsupported_on_chronos, span, job_->path, what).with_hint(std::string(hint));
+    sink_.report(catalog::unsupported_by_engine, span, job_->path, "Chronos", what)
+        .with_hint(std::string(hint));
   }
 
   /// Chronos has no labels, so launch.sh recognizes its own jobs by `ownerName`.

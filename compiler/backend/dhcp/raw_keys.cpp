@@ -95,7 +95,8 @@ class RawKeys {
 
  private:
   void report_managed(Span span, std::string_view name, std::string_view hint) {
-    sink_.report(catalog::managed_kea_setting, span, std::string(name)).with_hint(std::string(hint));
+    sink_.report(catalog::reserved_raw_key, span, std::string(name), "Kea", "herdc manages it")
+        .with_hint(std::string(hint));
   }
 
   /// Returns false if `key` is managed. An unknown key is kept, because its diagnostic can be suppressed.
@@ -105,7 +106,7 @@ class RawKeys {
       if (has_word(keys, key)) return report_managed(span, key, hint), false;
     }
     const auto known = split(fmt::format("{} {}", common_keys, own_keys), " ");
-    sink_.report(catalog::unknown_kea_key, span, key, object)
+    sink_.report(catalog::unknown_raw_setting, span, key, fmt::format("a key of `{}` in Kea 2.2", object))
         .about(owner_.span)
         .with_hint(has_word(global_keys, key)   ? "move it to the `kea` map of the `dhcp` block"
                    : has_word(subnet_keys, key) ? "move it to the `kea` map of a network"
@@ -118,7 +119,7 @@ class RawKeys {
     if (!has_word(lists_of_maps, key) || (value.as_list() && std::ranges::all_of(value.as_list(), is_map))) {
       return true;
     }
-    sink_.report(catalog::invalid_kea_value, value.span(), key, "a list of maps")
+    sink_.report(catalog::invalid_raw_value, value.span(), key, "Kea", "expected a list of maps")
         .with_hint(fmt::format("write `{} = [{{ … }}]`", key));
     return false;
   }
@@ -146,7 +147,9 @@ class RawKeys {
       }
       return object;
     }
-    sink_.report(catalog::invalid_kea_value, span, key, "a string, a number, a bool, a list or a map")
+    sink_
+        .report(catalog::invalid_raw_value, span, key, "Kea",
+                "expected a string, a number, a bool, a list or a map")
         .with_hint("write a duration or a size as a number in Kea's unit; secrets are not supported");
     return Document::null(span);
   }

@@ -301,12 +301,12 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
 /// Reports the port fields that only Marathon reads.
 void check_app_only_fields(DiagnosticSink& sink, const std::string& name, PortView port) {
   if (port.service()) {
-    sink.report(catalog::port_of_app, port.service().span(), name, "a service port")
+    sink.report(catalog::only_for_apps, port.service().span(), "the `service` number of port", name)
         .with_hint("use `host_port` to choose the port on the host")
         .with_fix(diagnostics::replacement_fix(port.service().key_span(), "host_port"));
   }
   if (port.labels()) {
-    sink.report(catalog::port_of_app, port.labels().key_span(), name, "labels")
+    sink.report(catalog::only_for_apps, port.labels().key_span(), "the `labels` of port", name)
         .with_hint("remove them, or move them to the service's `labels`");
   }
 }

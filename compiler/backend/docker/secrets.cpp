@@ -26,7 +26,7 @@ SecretView secret_in(const model::Model& model, model::AnyView value) {
 bool check_available(const ContainerBuilder& builder, SecretView secret, Span use) {
   if (!secret.marathon()) return true;
   builder.sink()
-      .report(catalog::secret_of_marathon, use, secret->path)
+      .report(catalog::only_for_apps, use, "Marathon's secret", secret->path)
       .with_note(secret->span, "the secret is declared here")
       .with_hint("services and proxies need a secret without `marathon`");
   return false;

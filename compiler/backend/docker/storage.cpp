@@ -239,7 +239,7 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
   const auto path = volume.host_path();
   if (volume.size()) {
     builder.sink()
-        .report(catalog::volume_of_mesos, mount.span(), volume->name)
+        .report(catalog::only_for_apps, mount.span(), "the persistent volume", volume->name)
         .with_note(volume.size().span(), "`size` makes it a Mesos persistent volume")
         .with_hint("use a volume with `host_path` for a service");
     return;

@@ -46,7 +46,7 @@ void check_slot_count(const RouteBuilder& builder, AppView app, std::int64_t cou
   const auto instances = *app.instances();
   const auto span = builder.source.slots().span();
   if (count < 1 || count > max_slots) {
-    builder.sink.report(catalog::haproxy_limit, span, "slots", std::to_string(count),
+    builder.sink.report(catalog::platform_limit, span, "slots", std::to_string(count), "HAProxy",
                         fmt::format("1 to {}", max_slots));
   } else if (count < instances) {
     builder.sink.report(catalog::too_few_slots, span, count, app->name, instances)

@@ -76,8 +76,8 @@ std::optional<Tls> build_tls(const model::Model& model, model::ProxyView declara
         .with_hint("add a `secret` whose file contains a certificate, its chain and its key");
   }
   if (tls.certificates.size() > max_certificates) {
-    sink.report(catalog::haproxy_limit, certificates.span(), "certificates",
-                fmt::format("a list of {}", tls.certificates.size()),
+    sink.report(catalog::platform_limit, certificates.span(), "certificates",
+                fmt::format("a list of {}", tls.certificates.size()), "HAProxy",
                 fmt::format("1 to {} in one line", max_certificates));
   }
   if (tls.acme && tls.certificates.empty()) check_wildcard_names(tls, sink);

@@ -171,16 +171,16 @@ Listeners build_listeners(const model::Model& model, model::ProxyView declaratio
   if (const auto limit = declaration.max_client_connections()) {
     result.client_connections = {*limit, limit.span()};
     if (*limit < 1) {
-      sink.report(catalog::haproxy_limit, limit.span(), "max_client_connections", std::to_string(*limit),
-                  "1 or more")
+      sink.report(catalog::platform_limit, limit.span(), "max_client_connections", std::to_string(*limit),
+                  "HAProxy", "1 or more")
           .with_hint("remove the field to allow half of `max_connections`");
     }
   }
   result.cluster = networks_of_cluster(model);
   if (const auto limit = declaration.max_header_size()) {
     if (limit->count < smallest_header_limit || limit->count > largest_header_limit) {
-      sink.report(catalog::haproxy_limit, limit.span(), "max_header_size",
-                  fmt::format("{} bytes", limit->count), "1KiB to 1MiB");
+      sink.report(catalog::platform_limit, limit.span(), "max_header_size",
+                  fmt::format("{} bytes", limit->count), "HAProxy", "1KiB to 1MiB");
     } else {
       result.header_size = {limit->count, limit.span()};
     }

@@ -75,8 +75,8 @@ void set_connection_limit(model::ProxyView declaration, Proxy& proxy, Diagnostic
   const auto limit = proxy.connections = *configured;
   proxy.memory_spans.insert(proxy.memory_spans.begin(), configured.span());
   if (limit < 1 || limit > max_connections) {
-    sink.report(catalog::haproxy_limit, configured.span(), "max_connections", std::to_string(limit),
-                fmt::format("1 to {}", max_connections))
+    sink.report(catalog::platform_limit, configured.span(), "max_connections", std::to_string(limit),
+                "HAProxy", fmt::format("1 to {}", max_connections))
         .with_hint("remove `max_connections` to derive the limit from `memory`");
   } else if (limit * per_connection > memory) {
     sink.report(catalog::connections_exceed_memory, configured.span(), limit,
@@ -103,7 +103,7 @@ void check_virtual_ip(const model::Model& model, model::VipView vip, DiagnosticS
     }
   }
   if (const auto group = vip.group().value_or(1); group < 1 || group > 255) {
-    sink.report(catalog::haproxy_limit, vip.group().span(), "group", std::to_string(group),
+    sink.report(catalog::platform_limit, vip.group().span(), "group", std::to_string(group), "HAProxy",
                 "1 to 255 (VRRP)");
   }
 }

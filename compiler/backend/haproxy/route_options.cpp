@@ -116,8 +116,8 @@ void check_redirect(const RouteBuilder& builder) {
   }
   constexpr std::array<std::int64_t, 5> codes = {301, 302, 303, 307, 308};
   if (std::ranges::find(codes, *redirect.status()) == codes.end()) {
-    builder.sink.report(catalog::haproxy_limit, redirect.status().span(), "status",
-                        std::to_string(*redirect.status()), "301, 302, 303, 307 or 308");
+    builder.sink.report(catalog::platform_limit, redirect.status().span(), "status",
+                        std::to_string(*redirect.status()), "HAProxy", "301, 302, 303, 307 or 308");
   }
 }
 

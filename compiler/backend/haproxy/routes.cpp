@@ -289,7 +289,7 @@ void check_range(const RouteBuilder& builder, Span span, std::string_view name, 
                  std::int64_t max, std::string_view unit) {
   if (number >= 1 && number <= max) return;
   builder.sink
-      .report(catalog::haproxy_limit, span, name, fmt::format("{}{}", number, unit),
+      .report(catalog::platform_limit, span, name, fmt::format("{}{}", number, unit), "HAProxy",
               fmt::format("1{} to {}{}", unit, max, unit))
       .with_fix(diagnostics::removal_fix(span));
 }

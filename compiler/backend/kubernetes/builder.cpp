@@ -65,7 +65,8 @@ diagnostics::Diagnostic& Builder::reject(Span span, std::string_view reason) con
 }
 
 void Builder::report_unsupported(Span span, std::string_view what, std::string hint) const {
-  sink.report(catalog::unsupported_by_engine, span, workload->path, "Kubernetes", what)
+  sink.report(catalog::unsupported_by_engine, span, workload->path, "Kubernetes",
+              fmt::format("`{}`", printable(what)))
       .with_hint(std::move(hint));
 }
 

@@ -208,13 +208,13 @@ void add_digest_to_name(Builder& builder) {
 void check_raw_targets(const Builder& builder, model::KubernetesFieldsView raw) {
   if (raw.service() && builder.ports.empty()) {
     builder.sink
-        .report(catalog::invalid_kubernetes_field, raw.service().span(), "service",
+        .report(catalog::invalid_raw_value, raw.service().span(), "service", "Kubernetes",
                 "only an app with `ports` has a Service")
         .with_hint("remove it, or add a port");
   }
   if (raw.ingress() && builder.app.ingress().empty()) {
     builder.sink
-        .report(catalog::invalid_kubernetes_field, raw.ingress().span(), "ingress",
+        .report(catalog::invalid_raw_value, raw.ingress().span(), "ingress", "Kubernetes",
                 "only an app with `ingress` has an Ingress")
         .with_hint("remove it, or add `ingress = [\"HOST\"]` to the app");
   }

@@ -142,7 +142,8 @@ void check_claim_changes(const backend::PlanContext& context) {
       continue;
     }
     const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, planned.name));
-    context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
+    context.sink
+        .report(catalog::reserved_resource_changed, app.mounts().span(), app->path, "Kubernetes", "volumes")
         .with_subjects(model::subjects_of(context.after.model, *app))
         .with_hint(
             fmt::format("revert the change, or resize the claims and run `kubectl delete statefulset {} "

@@ -26,7 +26,7 @@ struct Position {
 
 diagnostics::Diagnostic& report(const Builder& builder, Span span, std::string_view key,
                                 std::string_view problem) {
-  return builder.sink.report(catalog::invalid_kubernetes_field, span, key, problem);
+  return builder.sink.report(catalog::invalid_raw_value, span, key, "Kubernetes", problem);
 }
 
 /// The members of a map that are known to keep a pod isolated. Source: the Pod Security Standards.
@@ -173,7 +173,7 @@ void merge(const Builder& builder, Document& existing, Document added, std::stri
   } else if (is_fixed(key)) {
     if (existing.as_string() == nullptr || added.as_string() == nullptr ||
         *existing.as_string() != *added.as_string()) {
-      report(builder, added.span, key, "herdc sets this field")
+      builder.sink.report(catalog::reserved_raw_key, added.span, key, "Kubernetes", "herdc manages it")
           .with_hint("remove it; use `name`, `image` and the `kubernetes` declaration instead");
     }
   } else if (existing.as_object() != nullptr ||

@@ -197,7 +197,7 @@ void put_mebibytes(AppBuilder& builder, model::Typed<model::Bytes> size, std::st
   const auto count = size->count;
   if (count % memory_granularity != 0) {
     builder.sink()
-        .report(catalog::marathon_limit, size.span(), field_name, fmt::format("{} bytes", count), "Mesos",
+        .report(catalog::platform_limit, size.span(), field_name, fmt::format("{} bytes", count), "Mesos",
                 "a multiple of 128KiB")
         .with_hint("Mesos rounds to a thousandth of a MiB, so the task would get a different amount");
   }
@@ -210,7 +210,7 @@ void put_cpus(AppBuilder& builder) {
   const auto cpus = *builder.app().cpus();
   const auto span = builder.app().cpus().span();
   if (cpus.millionths() % cpu_granularity != 0) {
-    builder.sink().report(catalog::marathon_limit, span, "cpus", cpus.to_text(), "Mesos",
+    builder.sink().report(catalog::platform_limit, span, "cpus", cpus.to_text(), "Mesos",
                           "at most three decimals");
   }
   builder.document.put("cpus", Document::number(cpus, span));
@@ -349,7 +349,7 @@ void build_command(AppBuilder& builder) {
   if (const auto command = app.cmd()) {
     builder.document.put("cmd", Document::string(*command, builder.app().cmd().span()));
     if (command->size() < 2) {
-      builder.sink().report(catalog::marathon_limit, builder.app().cmd().span(), "cmd", "one character long",
+      builder.sink().report(catalog::platform_limit, builder.app().cmd().span(), "cmd", "one character long",
                             "Marathon", "at least two");
     }
   }

@@ -34,7 +34,7 @@ void put_seconds(const AppBuilder& builder, Document& check, model::Typed<model:
                  std::string_view field_name, std::string name) {
   const auto milliseconds = duration->milliseconds;
   if (milliseconds % 1000 != 0) {
-    builder.sink().report(catalog::marathon_limit, duration.span(), field_name,
+    builder.sink().report(catalog::platform_limit, duration.span(), field_name,
                           fmt::format("{} ms", milliseconds), "Marathon", "whole seconds");
   }
   check.put(std::move(name), Document::integer(milliseconds / 1000, duration.span()));

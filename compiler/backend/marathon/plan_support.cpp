@@ -221,7 +221,8 @@ void check_persistent_volumes(const backend::PlanContext& context) {
         if (change.refused) names.push_back(change.name);
       }
       const auto app = find_app(context.after, planned);
-      context.sink.report(catalog::reserved_resource_changed, app->span, planned.name, enumerate(names))
+      context.sink
+          .report(catalog::reserved_resource_changed, app->span, planned.name, "Marathon", enumerate(names))
           .with_subjects(model::subjects_of(context.after.model, *app))
           .with_hint(
               "revert the change, or declare a second app, move the data to it, and then remove this one");

@@ -97,7 +97,7 @@ class RawFieldConverter {
                               Span span) {
     const auto found = field.members.find(name);
     if (found != field.members.end() && snake_case(name) == key) return &found->second;
-    auto& diagnostic = builder_.sink().report(catalog::unknown_marathon_field, span, key);
+    auto& diagnostic = builder_.sink().report(catalog::unknown_raw_field, span, "marathon", key);
     if (found != field.members.end()) {
       diagnostic.with_hint(fmt::format("write it as `{}`", snake_case(name)));
     } else {
@@ -167,8 +167,8 @@ class RawFieldConverter {
   }
 
   void report_type(AnyView value, const ApiField& field, const std::string& path) {
-    builder_.sink().report(catalog::marathon_type, value.span(), path, expected_type(field),
-                           describe_value(value));
+    builder_.sink().report(catalog::invalid_raw_value, value.span(), path, "Marathon",
+                           fmt::format("expected {}, found {}", expected_type(field), describe_value(value)));
   }
 
   AppBuilder& builder_;
@@ -185,7 +185,7 @@ void merge_raw_fields(AppBuilder& builder) {
       },
       [&](const Document& existing, const Document& added, const std::string& path) {
         builder.sink()
-            .report(catalog::field_set_twice, added.span, path)
+            .report(catalog::reserved_raw_key, added.span, path, "Marathon", "a field of the app sets it too")
             .with_note(existing.span, "it is also set by this")
             .with_hint("remove one of them")
             .with_fix(diagnostics::removal_fix(added.span));

@@ -89,7 +89,7 @@ void build_secrets(AppBuilder& builder) {
     if (use.variable.empty()) continue;
     // Docker's environment file has comments and no escapes.
     if (use.variable.starts_with('#') || use.variable.find_first_of(" \t\r\n=") != std::string::npos) {
-      builder.sink().report(catalog::marathon_limit, use.span, "env", "a secret with an unusual name",
+      builder.sink().report(catalog::platform_limit, use.span, "env", "a secret with an unusual name",
                             "Docker", "a name without spaces or a leading `#`");
     }
     if (!std::exchange(has_file, true)) add_environment_file(builder, use);

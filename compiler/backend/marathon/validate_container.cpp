@@ -330,7 +330,8 @@ void check_volumes(const AppBuilder& builder) {
     const auto& path = volume.string_at("containerPath");
     if (const auto [first, is_new] = mount_points.emplace(path, volume.span); !is_new) {
       builder.sink()
-          .report(catalog::field_set_twice, volume.span, "container.volumes")
+          .report(catalog::reserved_raw_key, volume.span, "container.volumes", "Marathon",
+                  "a field of the app sets it too")
           .with_note(first->second, fmt::format("`{}` is mounted here", printable(path)));
     }
   }

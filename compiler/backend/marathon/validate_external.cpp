@@ -51,7 +51,7 @@ void check_external_volumes(const AppBuilder& builder) {
     if (document.string_at("container.type") == "DOCKER" && options != nullptr && other != nullptr &&
         options->string_at(driver_option) != other->string_at(driver_option)) {
       builder.sink()
-          .report(catalog::marathon_limit, volume.span, "driver", "different for two volumes", "Mesos",
+          .report(catalog::platform_limit, volume.span, "driver", "different for two volumes", "Mesos",
                   "one driver per Docker container")
           .with_note(first->span, "this volume has the other driver");
     }

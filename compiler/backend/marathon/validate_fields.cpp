@@ -89,7 +89,7 @@ class SchemaValidator {
                                         std::string_view requirement) {
     const auto typed = typed_field_for(path.text());
     return builder_.sink()
-        .report(catalog::marathon_limit, span, typed ? std::string(*typed) : path.or_app(), actual,
+        .report(catalog::platform_limit, span, typed ? std::string(*typed) : path.or_app(), actual,
                 "Marathon", requirement)
         .with_fix(diagnostics::removal_fix(span));
   }
@@ -101,7 +101,7 @@ class SchemaValidator {
     const auto length = fits ? text.size() : utf8::length(text);
     if (text.find('\0') != std::string::npos) {
       builder_.sink()
-          .report(catalog::nul_in_app, span, path.text())
+          .report(catalog::nul_byte, span, fmt::format("`{}`", printable(path.text())))
           .with_fix({"remove the NUL byte", false, {{span, "", "\\u{0}"}}});
     } else if (!field.choices.empty() &&
                std::find(field.choices.begin(), field.choices.end(), text) == field.choices.end()) {
@@ -170,7 +170,9 @@ class SchemaValidator {
   }
 
   void check_key(const std::string& key, const Path& path, Span span) {
-    if (key.find('\0') != std::string::npos) builder_.sink().report(catalog::nul_in_app, span, path.text());
+    if (key.find('\0') != std::string::npos) {
+      builder_.sink().report(catalog::nul_byte, span, fmt::format("`{}`", printable(path.text())));
+    }
     if (key.empty()) report_limit(span, path, "an empty key", "a non-empty key");
   }
 

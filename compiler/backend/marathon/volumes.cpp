@@ -18,7 +18,7 @@ std::string mode_of(model::MountView mount) {
 Document whole_units(const AppBuilder& builder, model::Typed<model::Bytes> size, std::string_view name,
                      int shift, std::string_view unit) {
   if (size->count == 0 || size->count % (std::int64_t{1} << shift) != 0) {
-    builder.sink().report(catalog::marathon_limit, size.span(), name, fmt::format("{} bytes", size->count),
+    builder.sink().report(catalog::platform_limit, size.span(), name, fmt::format("{} bytes", size->count),
                           "Marathon", fmt::format("a whole number of {}", unit));
   }
   return Document::integer(size->count >> shift, size.span());
@@ -101,7 +101,7 @@ void add_mount(AppBuilder& builder, Document& volumes, const std::string& contai
   if (topology::runs_in_docker(builder.app()) &&
       (*path.uniform() + container_path).find(':') != std::string::npos) {
     builder.sink()
-        .report(catalog::marathon_limit, value.span(), "mounts", "a path with `:`", "Mesos",
+        .report(catalog::platform_limit, value.span(), "mounts", "a path with `:`", "Mesos",
                 "paths without one")
         .with_hint("Mesos passes a mount to Docker as HOST:CONTAINER:MODE; rename the directory");
   }

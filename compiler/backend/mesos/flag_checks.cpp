@@ -260,7 +260,7 @@ std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const 
                                  DiagnosticSink& sink) {
   const auto entry = std::ranges::find(reserved_flags, name, &ReservedFlag::name);
   if (entry != reserved_flags.end() && (entry->in_clusterd || !target.clusterd)) {
-    sink.report(catalog::reserved_flag, span, name, entry->why)
+    sink.report(catalog::reserved_raw_key, span, name, "Mesos", entry->why)
         .with_hint(std::string(entry->hint))
         .with_fix(diagnostics::removal_fix(span));
     return std::nullopt;
@@ -272,7 +272,7 @@ std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const 
       sink.report(catalog::bad_flag_value, span, "flags", fmt::format("`{}` is not a valid flag name", name));
       return std::nullopt;
     }
-    sink.report(catalog::unknown_flag, span, name, target_name(target))
+    sink.report(catalog::unknown_raw_setting, span, name, fmt::format("a flag of {}", target_name(target)))
         .with_hint(hint_for_unknown(name, target));
     return Flag{name, guess, "", {}, {}, Availability::always, Effect::restart};
   }

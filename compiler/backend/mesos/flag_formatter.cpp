@@ -212,8 +212,8 @@ const TypeFormat& type_format(const Flag& flag) {
 
 Formatted FlagFormatter::wrong_type(AnyView value) const {
   sink_
-      .report(catalog::wrong_flag_type, span(value), flag_.name, type_format(flag_).expected,
-              type_name(value))
+      .report(catalog::invalid_raw_value, span(value), flag_.name, "Mesos",
+              fmt::format("expected {}, found {}", type_format(flag_).expected, type_name(value)))
       .with_fix(number(value) && type_format(flag_).expected.find("duration") != std::string_view::npos
                     ? diagnostics::replacement_fix({span(value).file, span(value).end, span(value).end}, "s")
                     : diagnostics::Fix{});

@@ -220,7 +220,9 @@ class ClientPoolBuilder {
       const auto reserved =
           std::ranges::find_if(reserved_client_keys, [&](const auto& row) { return row.first == path; });
       if (reserved != reserved_client_keys.end()) {
-        sink_.report(catalog::reserved_client_key, value.key_span(), path)
+        sink_
+            .report(catalog::reserved_raw_key, value.key_span(), path, "the Nomad clients",
+                    "herdc manages it")
             .with_hint(std::string(reserved->second));
       } else if (is_block && value.as_map()) {
         merge(object.object_at(key, value.span()), value.as_map(), path + ".");

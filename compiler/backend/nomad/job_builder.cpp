@@ -251,7 +251,9 @@ std::string JobBuilder::word(model::AnyView value) const {
 }
 
 void JobBuilder::unsupported(Span span, const std::string& what, const std::string& hint) const {
-  sink.report(catalog::unsupported_by_engine, span, declaration.path, "Nomad", what).with_hint(hint);
+  sink.report(catalog::unsupported_by_engine, span, declaration.path, "Nomad",
+              fmt::format("`{}`", printable(what)))
+      .with_hint(hint);
 }
 
 void JobBuilder::invalid(Span span, const std::string& problem, const std::string& hint) const {

@@ -61,7 +61,8 @@ class RawFieldConverter {
 
  private:
   std::nullopt_t report_type(AnyView value, const std::string& name, const char* expected) {
-    sink_.report(catalog::nomad_field_type, value.span(), name, expected)
+    sink_
+        .report(catalog::invalid_raw_value, value.span(), name, "Nomad", fmt::format("expected {}", expected))
         .with_hint("the types are those of Nomad's JSON API, which `nomad job run -output` prints");
     return std::nullopt;
   }
@@ -135,7 +136,7 @@ class RawFieldConverter {
     std::vector<std::string> names;
     for (const auto& [name, unused] : fields) names.push_back(name);
     const auto same = std::ranges::find(names, to_lower(replace_all(key, "_", "")), to_lower);
-    sink_.report(catalog::unknown_nomad_field, span, key)
+    sink_.report(catalog::unknown_raw_field, span, "nomad", key)
         .with_hint(same != names.end() ? fmt::format("write it as `{}`", *same)
                                        : suggest(key, names, "the fields here are"));
     return "";
@@ -177,7 +178,9 @@ void merge_raw_fields(JobBuilder& builder) {
   const artifact::MergeRules rules{
       [](const std::string& path) { return !path.ends_with(".args") && !path.ends_with(".entrypoint"); },
       [&](const Document& existing, const Document& added, const std::string& path) {
-        builder.sink.report(catalog::nomad_field_set_twice, added.span, path.substr(path.rfind('.') + 1))
+        builder.sink
+            .report(catalog::reserved_raw_key, added.span, path.substr(path.rfind('.') + 1), "Nomad",
+                    "herdc sets it too")
             .with_note(existing.span, "herdc derives it from this")
             .with_hint("remove it from `nomad`, and set the corresponding field of the app or the job");
       }};

@@ -43,7 +43,7 @@ void add_suppression(const ast::Allow& allow, Span region, bool is_in_declaratio
     sink.report(catalog::cannot_allow, allow.code.span, diagnostics::code_text(*code))
         .with_hint("add a `previous` block to the volume instead, as `herdc plan` prints it");
   } else if (is_plan_check(*code) && !is_in_declaration) {
-    sink.report(catalog::bad_allow, allow.code.span,
+    sink.report(catalog::malformed_declaration, allow.code.span, "allow",
                 "a check of `herdc plan` is suppressed for one declaration")
         .with_hint("move it into the block that declares the affected service, app or group");
   } else if (code->severity == diagnostics::Severity::error && !is_plan_check(*code)) {
@@ -51,7 +51,7 @@ void add_suppression(const ast::Allow& allow, Span region, bool is_in_declaratio
         .with_hint("only warnings can be suppressed; fix the error instead")
         .with_fix(diagnostics::removal_fix(allow.code.span));
   } else if (const auto* reason = allow.reason.constant(); reason != nullptr && is_blank(*reason)) {
-    sink.report(catalog::bad_allow, allow.code.span, "the reason is empty")
+    sink.report(catalog::malformed_declaration, allow.code.span, "allow", "the reason is empty")
         .with_hint("explain why the warning does not apply here");
   } else {
     sink.allow({*code, region, allow.code.span, expiry_date(allow, sink), reason != nullptr ? *reason : ""});

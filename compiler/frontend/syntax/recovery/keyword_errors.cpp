@@ -56,7 +56,7 @@ bool explain_param(const ErrorSite& site) {
   if (!site.in({Rule::param, Rule::type})) return false;
   const bool untyped = site.read() == 2;
   site.reporter
-      .report(catalog::bad_param, error_token(site),
+      .report(catalog::malformed_declaration, error_token(site), "param",
               untyped            ? "missing type"
               : site.read() == 1 ? "missing name"
                                  : "malformed type")
@@ -73,7 +73,7 @@ bool explain_param(const ErrorSite& site) {
 bool explain_binding(const ErrorSite& site) {
   if (site.rule != Rule::binding) return false;
   const auto word = site.text(site.item);
-  auto& diagnostic = site.reporter.report(catalog::bad_binding, error_token(site), word,
+  auto& diagnostic = site.reporter.report(catalog::malformed_declaration, error_token(site), word,
                                           site.here() == K::colon ? "a type annotation is not allowed"
                                           : site.read() == 1      ? "missing name"
                                                                   : "expected `=` and a value");
@@ -85,7 +85,7 @@ bool explain_use(const ErrorSite& site) {
   if (site.rule != Rule::use && site.first() != K::use) return false;
   const bool standard = site.here() == K::identifier && site.text(site.at) == "std";
   site.reporter
-      .report(catalog::bad_use, error_token(site),
+      .report(catalog::malformed_declaration, error_token(site), "use",
               site.here() == K::string_head ? "the path cannot contain interpolations"
                                             : "expected a quoted file or directory path")
       .with_hint(standard ? "`std` needs no `use`: refer to `std.zookeeper.image` directly"
@@ -99,7 +99,9 @@ bool explain_use(const ErrorSite& site) {
 
 bool explain_allow(const ErrorSite& site) {
   if (site.rule != Rule::allow) return false;
-  site.reporter.report(catalog::bad_allow, error_token(site), "expected a diagnostic code and a reason")
+  site.reporter
+      .report(catalog::malformed_declaration, error_token(site), "allow",
+              "expected a diagnostic code and a reason")
       .with_hint("write `allow HERD4110 because \"why\"`, optionally followed by `until \"2027-01-31\"`");
   return true;
 }
@@ -107,7 +109,7 @@ bool explain_allow(const ErrorSite& site) {
 bool explain_component(const ErrorSite& site) {
   if (site.rule != Rule::component) return false;
   site.reporter
-      .report(catalog::bad_component, error_token(site),
+      .report(catalog::malformed_declaration, error_token(site), "component",
               site.read() < 3 ? "expected a kind and a name" : "missing body")
       .with_hint("write `component service name { … }`, optionally with `from base` before the body");
   return true;
@@ -120,7 +122,7 @@ bool explain_change(const ErrorSite& site) {
   }
   const bool change = site.first() == K::change;
   site.reporter
-      .report(catalog::bad_change, error_token(site), site.text(site.item),
+      .report(catalog::malformed_declaration, error_token(site), site.text(site.item),
               site.read() == 1 ? "missing target"
               : change         ? "missing body"
                                : "unexpected token after the path")
@@ -137,7 +139,9 @@ bool explain_require(const ErrorSite& site) {
   }
   for (auto i = site.item - 1; i-- > 0 && site.kind(i) != K::newline;) {
     if (site.kind(i) != K::require) continue;
-    site.reporter.report(catalog::bad_require, site.tokens[site.item - 1], "expected `:` before the message")
+    site.reporter
+        .report(catalog::malformed_declaration, site.tokens[site.item - 1], "require",
+                "expected `:` before the message")
         .with_hint("write `require condition : \"why\"`")
         .with_fix(diagnostics::replacement_fix(site.reporter.span(site.tokens[site.item - 1]), " :"));
     return true;
