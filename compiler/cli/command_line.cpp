@@ -7,6 +7,7 @@
 
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 
@@ -88,14 +89,15 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   if (const auto near = suggestion(app, command, words); !near.empty()) {
     environment.err << fmt::format("  help: {}\n", near);
   }
-  environment.err << fmt::format("  help: run `herdc {}--help` for usage\n",
-                                 command == nullptr ? "" : command->get_name() + " ");
+  environment.err << (command == nullptr ? "  help: run `herdc --help` for usage\n"
+                                         : artifact::advice("  help: run `herdc {} --help` for usage\n",
+                                                            command->get_name()));
   return exit_fatal;
 }
 
 int reject_arguments(const Command& command, Environment& environment) {
-  environment.err << fmt::format("herdc: `herdc {}` takes no arguments after `--`\n", command.name);
-  environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command.name);
+  environment.err << artifact::advice("herdc: `herdc {}` takes no arguments after `--`\n", command.name);
+  environment.err << artifact::advice("  help: run `herdc {} --help` for usage\n", command.name);
   return exit_fatal;
 }
 

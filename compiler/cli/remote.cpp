@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "compiler/deploy/checkout/checkout.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/images/source_context.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/pipeline/registry.h"
@@ -64,10 +65,10 @@ Result<deploy::Names> find_only_host(const deploy::Scope& scope, const std::stri
     }
   }
   if (hosts.size() == 1) return hosts;
-  return Failure{
-      fmt::format("`--init-volume`: {0} `{1}`; name the host that has lost it, as in `--init-volume {2}:{1}`",
-                  hosts.empty() ? "no selected host mounts a volume" : "several hosts have a volume", volume,
-                  hosts.empty() ? "HOST" : *hosts.begin())};
+  return Failure{artifact::advice(
+      "`--init-volume`: {0} `{1}`; name the host that has lost it, as in `--init-volume {2}:{1}`",
+      hosts.empty() ? "no selected host mounts a volume" : "several hosts have a volume", volume,
+      hosts.empty() ? "HOST" : *hosts.begin())};
 }
 
 deploy::Renderer::Style output_style(const Options& options, const Environment& environment) {
@@ -216,7 +217,8 @@ std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensa
   const auto emit_with_hint = [&](deploy::Event event) {
     if (event.message.starts_with(remote::unreachable_prefix)) {
       if (has_limit_option && scope_.hosts.size() > 1) {
-        event.details.push_back(fmt::format("To continue without it, pass `--limit '!{}'`.", event.host));
+        event.details.push_back(
+            artifact::advice("To continue without it, pass `--limit {}`.", "!" + event.host));
       }
       if (auto offer = deploy::offer_restore(cluster_, event.host); !offer.empty()) {
         event.details.push_back(std::move(offer));
@@ -267,8 +269,8 @@ Status Remote::accept_host_keys() {
     if (const auto& expected = new_hosts_.at(host.name); !expected.empty()) {
       if (expected != key->fingerprint) return Failure{fmt::format("{}, and not {}", fact, expected)};
     } else if (!platform::input_is_terminal()) {
-      return Failure{fmt::format("{}; verify it on that machine, and pass `--accept-new-host {}=FINGERPRINT`",
-                                 fact, host.name)};
+      return Failure{artifact::advice(
+          "{}; verify it on that machine, and pass `--accept-new-host {}=FINGERPRINT`", fact, host.name)};
     } else if (!confirm(fact + ". Trust it?")) {
       return Failure{fmt::format("the host key of {} was not accepted", host.name)};
     }

@@ -1,6 +1,7 @@
 // The options of the commands that run a cluster.
 
 #include "compiler/cli/option_sets.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/pipeline/registry.h"
 #include "compiler/support/base/text.h"
 
@@ -103,7 +104,7 @@ void add_script_options(CLI::App& app, RemoteOptions& remote) {
 std::string is_host_pattern(const std::string& word) {
   return word.find('=') == std::string::npos
              ? ""
-             : "it selects hosts; to override a resource limit, use `--max " + word + "`";
+             : artifact::advice("it selects hosts; to override a resource limit, use `--max {}`", word);
 }
 
 /// Validates the value of `--previous`, which is "true" if the flag has none.

@@ -339,7 +339,7 @@ std::vector<std::string> shown_lines(const Change& change) {
   return lines;
 }
 
-std::vector<std::string> summary(const ClusterPreview& cluster_plan) {
+std::vector<std::string> summary(const ClusterPreview& cluster_plan, const Preview& plan) {
   const auto& resource_changes = cluster_plan.resource_changes;
   auto sentences = move_sentences(cluster_plan.moves);
   std::ranges::copy(service_sentences(resource_changes), std::back_inserter(sentences));
@@ -348,7 +348,7 @@ std::vector<std::string> summary(const ClusterPreview& cluster_plan) {
   const auto kept = unchanged_counts(resource_changes, sentences.empty());
   if (sentences.empty()) {
     const auto sentence = file_changes_sentence(resource_changes);
-    if (sentence.empty()) return {"no changes: " + kept};
+    if (sentence.empty()) return {(plan.trust.empty() ? "no changes: " : "unchanged: ") + kept};
     sentences.push_back(sentence);
   }
   if (!kept.empty()) sentences.push_back("unchanged: " + kept);

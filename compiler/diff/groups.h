@@ -41,7 +41,8 @@ std::string format_change(const Change& change);
 std::vector<std::string> shown_lines(const Change& change);
 
 /// Returns the sentences of the summary: "db will be replaced on 2 of 3 ops hosts, one at a time".
-std::vector<std::string> summary(const ClusterPreview& cluster_plan);
+/// It says "no changes" only if the plan has no changes of trust either.
+std::vector<std::string> summary(const ClusterPreview& cluster_plan, const Preview& plan);
 /// Returns a line for each set of hosts with the same counts: "each of ops1 and ops2: 1 container to replace,
 /// host setup unchanged".
 std::vector<std::string> counts_by_host(const std::vector<ResourceChange>& resource_changes);

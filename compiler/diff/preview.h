@@ -94,15 +94,22 @@ struct Finding {
   std::vector<std::string> help;
 };
 
+/// A changed file or setting that decides whom a deployment trusts. See trust.h.
+struct TrustChange {
+  std::string subject;                  ///< "herd.signers", "cluster main.trusted_publishers"
+  std::string verb;                     ///< "added", "removed", "changed" or "cannot be compared"
+  std::vector<std::string> lines = {};  ///< each starts with `-` or `+`; none if they may be secret
+};
+
 /// The complete result of `herdc plan`.
 struct Preview {
   std::vector<ClusterPreview> clusters;
   std::vector<std::string> notes;  ///< anything unexpected about which revisions were compared
   std::vector<Finding> findings;
+  std::vector<TrustChange> trust = {};  ///< every format begins with these
 };
 
-/// Renders the resource changes for a terminal. Notes and findings are omitted, because the caller prints
-/// them.
+/// Renders the plan for a terminal. Notes and findings are omitted, because the caller prints them.
 std::string text(const Preview& preview);
 /// Renders the plan as Markdown for a pull request.
 std::string markdown(const Preview& preview);

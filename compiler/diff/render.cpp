@@ -6,12 +6,50 @@
 #include "compiler/diff/excerpts.h"
 #include "compiler/diff/groups.h"
 #include "compiler/diff/moves.h"
+#include "compiler/formats/artifact/markdown.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/wrap.h"
 
 namespace herdc::diff {
 namespace {
+
+using artifact::Markdown;
+
+constexpr const char planner_title[] = "\nThis needs `herdc deploy`; the playbook refuses it:\n";
+
+/// Returns the start of the lines of a change, and says what is left out. A comment on a pull request has a
+/// limited size, which one long file must not use up.
+std::vector<std::string> first_lines(const TrustChange& change) {
+  constexpr std::size_t max_lines = 40, max_line_bytes = 1000;  // an RSA key of 4096 bits has 716
+  std::vector<std::string> lines;
+  for (const auto& line : change.lines) {
+    if (lines.size() == max_lines) {
+      lines.push_back(fmt::format("and {} more, which the JSON format has", change.lines.size() - max_lines));
+      break;
+    }
+    lines.push_back(printable(line.substr(0, max_line_bytes)));
+    if (line.size() > max_line_bytes) {
+      lines.push_back(
+          fmt::format("and {} in that line", count_noun(line.size() - max_line_bytes, "more byte")));
+    }
+  }
+  return lines;
+}
+
+std::string trust_title(const std::vector<TrustChange>& changes) {
+  return count_noun(changes.size(), "change") + " of trust";
+}
+
+std::string trust_text(const std::vector<TrustChange>& changes) {
+  if (changes.empty()) return "";
+  auto text = trust_title(changes) + ":\n";
+  for (const auto& change : changes) {
+    text += fmt::format("  {}: {}\n", single_line(change.subject), change.verb);
+    for (const auto& line : first_lines(change)) text += fmt::format("    {}\n", line);
+  }
+  return text;
+}
 
 void add_change(const Change& change, std::string& text) {
   text += fmt::format("    {}{}\n", format_change(change),
@@ -57,15 +95,14 @@ std::string summary_text(const std::vector<std::string>& sentences) {
   return text;
 }
 
-/// Returns a paragraph that is both plain text and Markdown, or "" if the playbook can apply the plan.
+/// Returns "" if the playbook can apply the plan.
 std::string planner_paragraph(const ClusterPreview& cluster_plan) {
   if (cluster_plan.needs_planner.empty()) return "";
-  return fmt::format("\nThis needs `herdc deploy`; the playbook refuses it:\n- {}\n",
-                     fmt::join(cluster_plan.needs_planner, "\n- "));
+  return fmt::format("{}- {}\n", planner_title, fmt::join(cluster_plan.needs_planner, "\n- "));
 }
 
-std::string cluster_text(const ClusterPreview& cluster_plan) {
-  std::string text = summary_text(summary(cluster_plan)), details;
+std::string cluster_text(const ClusterPreview& cluster_plan, const Preview& preview) {
+  std::string text = summary_text(summary(cluster_plan, preview)), details;
   for (const auto& move : cluster_plan.moves) add_move(move, details);
   for (const auto& group : group_changes(cluster_plan.resource_changes)) add_group(group, details);
   if (details.empty()) return text;
@@ -78,77 +115,90 @@ std::string cluster_text(const ClusterPreview& cluster_plan) {
   return text + planner_paragraph(cluster_plan);
 }
 
-/// Formats `text` as a code span that is safe inside a table cell.
-std::string code_span(std::string_view text) {
-  auto shown = replace_all(single_line(text), "|", "\\|");
-  std::string fence = "`";
-  while (shown.find(fence) != std::string::npos) fence += '`';
-  const auto* space = fence.size() > 1 ? " " : "";
-  return fmt::format("{}{}{}{}{}", fence, space, shown, space, fence);
+/// Lists all subjects before any lines, so that a comment that is cut off still names each.
+Markdown trust_markdown(const std::vector<TrustChange>& changes) {
+  if (changes.empty()) return {};
+  Markdown list, details;
+  for (const auto& change : changes) {
+    const auto subject = Markdown::code(change.subject);
+    list += Markdown::list_item(subject + ": " + Markdown::text(change.verb));
+    if (change.lines.empty()) continue;
+    details += "\n" + subject + ":\n\n" + Markdown::code_block("diff", join(first_lines(change), "\n"));
+  }
+  return "**" + Markdown::text(trust_title(changes)) + "**:\n\n" + list + details;
 }
 
-std::string change_cell(const Change& change) {
-  auto cell = fmt::format("{} {}", code_span(format_change(change)), change.location);
-  if (!change.because.empty()) cell += fmt::format(", because {}", code_span(change.because));
-  for (const auto& line : shown_lines(change)) cell += "<br>" + code_span(line);
+Markdown list_markdown(const std::vector<std::string>& sentences) {
+  Markdown list;
+  for (const auto& sentence : sentences) list += Markdown::list_item(Markdown::text(sentence));
+  return list;
+}
+
+Markdown change_cell(const Change& change) {
+  auto cell = Markdown::code(format_change(change)) + " " + Markdown::text(change.location);
+  if (!change.because.empty()) cell += ", because " + Markdown::code(change.because);
+  for (const auto& line : shown_lines(change)) cell += "<br>" + Markdown::code(line);
   return cell;
 }
 
 /// Formats a finding as a list item. Findings precede the table so that reviewers do not miss them.
-std::string finding_markdown(const Finding& finding) {
-  auto text = fmt::format("- **{}** {} {}: {}", finding.severity, finding.code, finding.place,
-                          code_span(finding.message));
-  for (const auto& help : finding.help) text += "; " + code_span(help);
-  return text + "\n";
+Markdown finding_markdown(const Finding& finding) {
+  auto item = "**" + Markdown::text(finding.severity) + "** " + Markdown::text(finding.code) + " " +
+              Markdown::text(finding.place) + ": " + Markdown::code(finding.message);
+  for (const auto& help : finding.help) item += "; " + Markdown::code(help);
+  return Markdown::list_item(item);
 }
 
-void add_row(const ChangeGroup& group, std::string& text) {
+Markdown row_of(const ChangeGroup& group) {
   const auto& planned = *group.first;
-  if (planned.action == Action::keep && planned.changes.empty()) return;
-  std::vector<std::string> cells;
-  if (!group.locations.empty()) cells.push_back(format_locations(group));
-  if (!planned.description.empty()) cells.push_back(code_span(planned.description));
-  if (!planned.because.empty()) cells.push_back(code_span(planned.because));
-  for (const auto& change : planned.changes) cells.push_back(change_cell(change));
-  if (!planned.stops_first.empty()) cells.push_back("stops first, because " + code_span(planned.stops_first));
+  if (planned.action == Action::keep && planned.changes.empty()) return {};
+  std::vector<Markdown> details;
+  if (!group.locations.empty()) details.push_back(Markdown::text(format_locations(group)));
+  if (!planned.description.empty()) details.push_back(Markdown::code(planned.description));
+  if (!planned.because.empty()) details.push_back(Markdown::code(planned.because));
+  for (const auto& change : planned.changes) details.push_back(change_cell(change));
+  if (!planned.stops_first.empty()) {
+    details.push_back("stops first, because " + Markdown::code(planned.stops_first));
+  }
   for (const auto& manual_step : planned.manual_steps) {
-    cells.push_back("**manual step**: " + code_span(manual_step));
+    details.push_back("**manual step**: " + Markdown::code(manual_step));
   }
-  if (!group.others.empty()) cells.push_back(values_note(group));
-  for (const auto& other : per_host_differences(group)) cells.push_back(code_span(other));
-  text +=
-      fmt::format("| **{}** | {} | {} | {} |\n", action_label(planned), code_span(format_resources(group)),
-                  backend::describe_hosts(group.hosts), join(cells, "<br>"));
+  if (!group.others.empty()) details.push_back(Markdown::text(values_note(group)));
+  for (const auto& other : per_host_differences(group)) details.push_back(Markdown::code(other));
+  return Markdown::table_row(
+      {"**" + Markdown::text(action_label(planned)) + "**", Markdown::code(format_resources(group)),
+       Markdown::text(backend::describe_hosts(group.hosts)), Markdown::join(details, "<br>")});
 }
 
-void add_row(const Move& move, std::string& text) {
-  text += fmt::format("| **move** | {} |  | {}", code_span(format_move(move)),
-                      backend::abbreviated_list(move.locations));
-  for (int number = 0; const auto& stage : move.stages) text += fmt::format("<br>{}. {}", ++number, stage);
-  text += " |\n";
+Markdown row_of(const Move& move) {
+  auto details = Markdown::text(backend::abbreviated_list(move.locations));
+  for (int number = 0; const auto& stage : move.stages) {
+    details += "<br>" + Markdown::text(std::to_string(++number)) + ". " + Markdown::text(stage);
+  }
+  return Markdown::table_row({"**move**", Markdown::code(format_move(move)), "", details});
 }
 
-std::string summary_markdown(const ClusterPreview& cluster_plan) {
-  const auto sentences = summary(cluster_plan);
-  if (sentences.size() == 1) return fmt::format("**{}**: {}\n", cluster_plan.cluster, sentences.front());
-  return fmt::format("**{}**:\n\n- {}\n", cluster_plan.cluster, join(sentences, "\n- "));
+Markdown summary_markdown(const ClusterPreview& cluster_plan, const Preview& preview) {
+  const auto sentences = summary(cluster_plan, preview);
+  const auto title = "**" + Markdown::text(cluster_plan.cluster) + "**:";
+  if (sentences.size() == 1) return title + " " + Markdown::text(sentences.front()) + "\n";
+  return title + "\n\n" + list_markdown(sentences);
 }
 
-std::string cluster_markdown(const ClusterPreview& cluster_plan) {
-  auto text = summary_markdown(cluster_plan);
-  std::string rows;
-  for (const auto& move : cluster_plan.moves) add_row(move, rows);
-  for (const auto& group : group_changes(cluster_plan.resource_changes)) add_row(group, rows);
-  if (rows.empty()) return text;
-  if (!cluster_plan.access.empty()) text += "\n";
+Markdown cluster_markdown(const ClusterPreview& cluster_plan, const Preview& preview) {
+  auto page = summary_markdown(cluster_plan, preview);
+  Markdown rows;
+  for (const auto& move : cluster_plan.moves) rows += row_of(move);
+  for (const auto& group : group_changes(cluster_plan.resource_changes)) rows += row_of(group);
+  if (rows.empty()) return page;
+  if (!cluster_plan.access.empty()) page += "\n";
   for (const auto& change : cluster_plan.access) {
-    text += fmt::format("- {} {}\n", code_span(describe(change)), change.location);
+    page += Markdown::list_item(Markdown::code(describe(change)) + " " + Markdown::text(change.location));
   }
-  text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
-  text += planner_paragraph(cluster_plan);
-  text += "\n<details><summary>by host</summary>\n\n";
-  for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += "- " + line + "\n";
-  return text + "\n</details>\n";
+  page += "\n" + Markdown::table_head({"action", "resource", "hosts", "details"}) + rows;
+  if (!cluster_plan.needs_planner.empty()) page += planner_title + list_markdown(cluster_plan.needs_planner);
+  page += "\n<details><summary>by host</summary>\n\n";
+  return page + list_markdown(counts_by_host(cluster_plan.resource_changes)) + "\n</details>\n";
 }
 
 json::Value::Array json_strings(const std::vector<std::string>& lines) {
@@ -187,7 +237,7 @@ json::Value resource_change_value(const ResourceChange& planned) {
   return object;
 }
 
-json::Value cluster_value(const ClusterPreview& cluster_plan) {
+json::Value cluster_value(const ClusterPreview& cluster_plan, const Preview& preview) {
   json::Value::Array resource_changes;
   for (const auto& move : cluster_plan.moves) {
     for (const auto& name : move.names) {
@@ -212,7 +262,7 @@ json::Value cluster_value(const ClusterPreview& cluster_plan) {
   json::Value::Object object{{"cluster", cluster_plan.cluster},
                              {"keep", kept},
                              {"steps", std::move(resource_changes)},
-                             {"summary", join(summary(cluster_plan), "; ")}};
+                             {"summary", join(summary(cluster_plan, preview), "; ")}};
   json::Value::Array access;
   for (const auto& [client, verb, destination, location] : cluster_plan.access) {
     access.emplace_back(json::Value::Object{
@@ -234,31 +284,37 @@ json::Value finding_value(const Finding& finding) {
 }  // namespace
 
 std::string text(const Preview& preview) {
-  std::string all;
+  auto all = trust_text(preview.trust);
   for (const auto& cluster_plan : preview.clusters) {
-    if (preview.clusters.size() > 1) {
-      all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
-    }
-    all += cluster_text(cluster_plan);
+    if (!all.empty()) all += "\n";
+    if (preview.clusters.size() > 1) all += fmt::format("cluster {}\n\n", cluster_plan.cluster);
+    all += cluster_text(cluster_plan, preview);
   }
   return all;
 }
 
 std::string markdown(const Preview& preview) {
-  std::string all;
-  for (const auto& finding : preview.findings) all += finding_markdown(finding);
-  for (const auto& note : preview.notes) all += fmt::format("- note: {}\n", code_span(note));
+  Markdown remarks;
+  for (const auto& finding : preview.findings) remarks += finding_markdown(finding);
+  for (const auto& note : preview.notes) remarks += Markdown::list_item("note: " + Markdown::code(note));
+  std::vector sections = {trust_markdown(preview.trust), remarks};
   for (const auto& cluster_plan : preview.clusters) {
-    all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
+    sections.push_back(cluster_markdown(cluster_plan, preview));
   }
-  return all;
+  std::erase_if(sections, [](const Markdown& section) { return section.empty(); });
+  return Markdown::join(sections, "\n").source();
 }
 
 std::string json(const Preview& preview) {
-  json::Value::Array clusters, findings;
-  for (const auto& cluster_plan : preview.clusters) clusters.push_back(cluster_value(cluster_plan));
+  json::Value::Array trust, clusters, findings;
+  for (const auto& [subject, verb, lines] : preview.trust) {
+    trust.push_back(
+        json::Value::Object{{"subject", subject}, {"change", verb}, {"lines", json_strings(lines)}});
+  }
+  for (const auto& cluster_plan : preview.clusters) clusters.push_back(cluster_value(cluster_plan, preview));
   for (const auto& finding : preview.findings) findings.push_back(finding_value(finding));
   return json::write(json::Value::Object{{"version", 1},
+                                         {"changes_of_trust", std::move(trust)},  // the keys are sorted
                                          {"clusters", std::move(clusters)},
                                          {"findings", std::move(findings)},
                                          {"notes", json_strings(preview.notes)}});

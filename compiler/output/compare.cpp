@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/snapshot.h"
 #include "compiler/output/verify.h"
@@ -210,8 +211,8 @@ class Comparer {
     if (origin.known()) {
       diagnostic.with_note(origin, "generated from here; edit this source to keep the change");
     }
-    diagnostic.with_hint(fmt::format("restore it: `git checkout -- {}`", display_path))
-        .with_hint(fmt::format("or delete it, so that it is regenerated: `rm {}`", display_path));
+    diagnostic.with_hint(artifact::advice("restore it: `git checkout -- {}`", display_path))
+        .with_hint(artifact::advice("or delete it, so that it is regenerated: `rm {}`", display_path));
   }
 
   /// Defers the error, so that an entry that blocks many files is reported once.

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/stage.h"
 #include "compiler/support/base/hash.h"
@@ -371,8 +372,8 @@ bool untouched(const Directory& tree, const Journal& journal, DiagnosticSink& si
     sink.report(catalog::generated_file_edited, {}, display_path, "was edited manually")
         .with_note(
             {}, "the previous build was interrupted while writing this directory and must be completed first")
-        .with_hint(fmt::format("restore it: `git checkout -- {}`", display_path))
-        .with_hint(fmt::format("or delete it, so that it is regenerated: `rm {}`", display_path));
+        .with_hint(artifact::advice("restore it: `git checkout -- {}`", display_path))
+        .with_hint(artifact::advice("or delete it, so that it is regenerated: `rm {}`", display_path));
   };
   for (const auto& [path, write] : journal.writes) expect(path, write.was, write.sha256);
   for (const auto& [path, digest] : journal.removals) expect(path, digest, digest);

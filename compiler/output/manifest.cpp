@@ -6,6 +6,7 @@
 #include <numeric>
 #include <vector>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/output/paths.h"
 #include "compiler/support/base/git_text.h"
 #include "compiler/support/base/hash.h"
@@ -101,7 +102,7 @@ void read_file(Reader& reader, const std::string& path, const json::Value& value
 
 std::nullopt_t unreadable(const std::string& display_path, std::string_view why, DiagnosticSink& sink) {
   sink.report(catalog::manifest_unreadable, {}, display_path, why)
-      .with_hint(fmt::format("restore the committed version: `git checkout -- {}`", display_path))
+      .with_hint(artifact::advice("restore the committed version: `git checkout -- {}`", display_path))
       .with_hint(
           "or delete it; the next build adopts files that already have the right contents and reports the "
           "others");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/stored_secrets.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
@@ -167,7 +168,7 @@ void warn_if_ignored(const std::string& project, const std::string& environment_
                      platform::Environment& environment) {
   for (const auto& path :
        platform::ignored_files(project, {model::secrets_file_name(environment_name)}, environment)) {
-    environment.err << fmt::format(
+    environment.err << artifact::advice(
         "herdc: warning: git ignores {0}, so a clone would lack it; run `git add --force {0}`\n", path);
   }
 }

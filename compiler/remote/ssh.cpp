@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/hash.h"
@@ -133,13 +134,13 @@ std::string explain_ssh_error(const backend::Deployment::Host& host, const std::
   const auto says = [&](std::string_view text) { return errors.find(text) != std::string::npos; };
   const auto address = host.ssh.host + (host.ssh.jump_host.empty() ? "" : " (or its jump host)");
   if (says("HOST IDENTIFICATION HAS CHANGED")) {
-    return fmt::format(
+    return artifact::advice(
         "the host key of {} has changed; find out why, and pass `--accept-new-host {}` if the host was "
         "reinstalled",
         address, host.name);
   }
   if (says("Host key verification failed")) {
-    return fmt::format(
+    return artifact::advice(
         "the host key of {} is unknown; pass `--accept-new-host {}` to `herdc deploy`, or connect once with "
         "ssh",
         address, host.name);

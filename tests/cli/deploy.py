@@ -454,7 +454,7 @@ class Output(Remote):
     def test_hosts_cannot_print_control_characters(self):
         evil = "\x1b]0;title\x07\rx\x9b\u202e"
         self.answer("probe", {"kind": "setup", "action": "update", "changes": [evil]},
-                    {"kind": "container", "resource": evil, "image": evil, "health": evil})
+                    {"kind": "container", "resource": "stray", "health": evil})
         self.answer("run", {"kind": "setup", "notes": [evil]}, log=evil)
         self.answer("update", status=1, log=evil)
         for words in (["deploy", "--yes", "-v"], ["deploy", "--yes", "--format=json"], ["status"],

@@ -2,6 +2,7 @@
 import hashlib
 import json
 import re
+import shlex
 import shutil
 import stat
 import tempfile
@@ -218,7 +219,7 @@ class Answers(Hostile):
 
     def test_the_output_is_no_larger_than_the_answer(self):
         strays = [{"kind": "container", "resource": str(number)} for number in range(3000)]
-        self.answer("probe", {"kind": "container", "resource": "x" * 600_000}, *strays)
+        self.answer("probe", {"kind": "container", "resource": "x", "health": "x" * 600_000}, *strays)
         self.assertLess(len(self.run_command("status", code=1).out), 1_000_000)
 
     def test_a_proxy_that_does_not_respond_fails(self):
@@ -231,6 +232,98 @@ class Answers(Hostile):
         error = self.deploy(code=1).err
         self.assertIn("2000000", error)
         self.assertLess(len(error), 2_000_000)
+
+
+class Names(Hostile):
+    EVIL = "rows$(touch ran)"
+
+    def test_an_invalid_name_fails_the_report(self):
+        members = {"container": ["resource", "service", "image"], "mount": ["resource", "service", "target", "storage"],
+                   "volume": ["resource", "state", "peer_storage"], "lock": ["token"], "app": ["id", "scheduler"],
+                   "host": ["revision"], "image": ["resource"]}
+        lists = {"container": "volumes", "service": "abandons", "volume": "peers", "agent": "restarts"}
+        lines = [{"kind": kind, key: self.EVIL} for kind, keys in members.items() for key in keys]
+        lines += [{"kind": kind, key: [self.EVIL]} for kind, key in lists.items()]
+        lines += [{"kind": "container", "resource": "--prune"}, {"kind": "mount", "storage": "/srv\nnext: evil"}]
+        for line in lines:
+            self.answer("probe", line)
+            self.assertIn("invalid report", self.deploy("--dry-run", "--limit=ops1", code=1).err, line)
+
+    def test_a_path_is_one_word_of_a_recommended_command(self):
+        path = f"/it's {self.EVIL}"
+        self.answer("probe", {"kind": "volume", "resource": path, "state": "incoming", "storage": "/srv/old"},
+                    {"kind": "service", "resource": "site", "abandons": [path]})
+        result = self.deploy("--dry-run", code=1)
+        commands = re.findall(r"`([^`]*touch ran[^`]*)`", result.out + result.err)
+        self.assertEqual({shlex.split(command)[-1] for command in commands}, {path})
+        self.assertGreaterEqual(len(commands), 2)
+
+    def test_a_record_with_an_invalid_name_is_ignored(self):
+        self.deploy()
+        entry = {"service": "site", "host": self.EVIL, "volumes": ["a"]}
+        forge_record(self.state / "hosts/10.0.0.1/record", data=[entry])
+        self.assertIn("has an invalid name", self.deploy("--dry-run").err)
+
+    def test_an_entry_of_the_history_with_an_invalid_commit_is_skipped(self):
+        self.deploy()
+        self.edit_logs(lambda log: log + json.dumps({"id": "2027-01-01T00:00:00.000Z", "commit": self.EVIL}) + "\n")
+        self.assertEqual([entry["commit"] for entry in self.history()], [""])
+
+
+def forge_record(path, **additions):
+    """Appends entries to the lists of a host's deployment record, and makes it the latest one."""
+    record = json.loads(path.read_text().partition("\n")[2])
+    for key, entries in additions.items():
+        record[key] = record.get(key, []) + entries
+    body = json.dumps(record)
+    path.write_text(f"99 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+
+
+class MoveSources(Hostile):
+    """The service `db` is declared on ops2, and ops1 reports that it has the data."""
+    REFUSAL = "ops1 reports that it has volume rows, but"
+    COPY = "rows: ops1:/srv/rows -> /srv/rows"
+
+    def declare(self, host, previous=""):
+        self.source(more=f'volume rows {{ host_path = "/srv/rows"{previous} }}\n'
+                         f'service db {{ image = debian, on = "{host}", memory = 32MiB, cpus = 0.1\n'
+                         '  mounts { "/data" = rows } }\n')
+
+    def move(self, code, previous=""):
+        self.declare("ops2", previous)
+        self.answer("probe", {"kind": "mount", "resource": "rows", "service": "db", "target": "/data",
+                              "storage": "/srv/rows", "is_writable": True})
+        result = self.deploy("--dry-run", "--move=rows", code=code)
+        return result.out + result.err
+
+    def test_the_record_names_the_source(self):
+        self.declare("ops1")
+        self.deploy()
+        self.assertIn(self.COPY, self.move(0))
+
+    def test_the_project_names_the_source(self):
+        self.deploy()
+        self.assertIn(self.COPY, self.move(0, ', previous { at = ["ops1:/srv/rows"], data = "move" }'))
+
+    def test_neither_a_report_nor_its_own_record_makes_a_host_the_source(self):
+        self.deploy()
+        self.assertIn(self.REFUSAL, self.move(1))
+        claim = [{"service": "db", "host": "ops1", "volumes": ["rows"]}]
+        forge_record(self.state / "hosts/10.0.0.1/record", data=claim, placements=claim)
+        self.assertIn(self.REFUSAL, self.move(1))
+
+        # Another deployment copies the record to the other hosts.
+        self.source()
+        self.answer("probe")
+        self.deploy("--only=site")
+        self.assertIn(self.REFUSAL, self.move(1))
+
+    def test_the_only_host_has_the_only_record(self):
+        self.declare("ops1")
+        self.deploy()
+        for address in "10.0.0.2", "10.0.1.1":
+            shutil.rmtree(self.state / "hosts" / address)
+        self.assertIn(self.COPY, self.move(0))
 
 
 main()

@@ -41,6 +41,14 @@ class Census(Hostile):
         self.assertRegex(self.text(), 'restart += "no"')
         self.assertNotIn("completes", self.text())
 
+    def test_a_name_that_docker_would_reject_fails(self):
+        self.host({})
+        answer = (self.directory / "answer").read_text()
+        self.write("answer", answer.replace('"/web"', '"/web$(touch ran)"'))
+        result = self.run_import("host", "admin@s1=10.0.0.1", "-o", "other/cluster.herd")
+        self.assert_code(result, 2)
+        self.assertIn("invalid name", result.err)
+
 
 class Syntax(Hostile):
     def test_a_string_stays_a_string(self):

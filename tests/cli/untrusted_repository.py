@@ -201,7 +201,7 @@ class Traps(Remote):
         self.assertEqual(os.listdir(self.sprung), [])
         self.assertEqual(self.files(), before)
         self.assertTrue(answers["codeLens"])
-        self.assertIn("Serves !\\[a picture]", answers["hover"]["contents"]["value"])
+        self.assertIn("Serves `![a` `picture](http://example.com/seen.png).`", answers["hover"]["contents"]["value"])
 
     def test_the_language_server_reads_nothing_outside(self):
         self.write(f"{self.state}/private", "token-1234\n")

@@ -60,6 +60,7 @@ check_adoptable() { # PREPARATION OPTIONS MESSAGE
     old --mount=type=bind,source=$data.other,target=/data | --adopt | srv/db.other, but the service declares
     old --mount=source=pg,target=/data                    | --adopt | keeps /data in the Docker volume pg
     old --mount=type=bind,source=$data,target=/logs       | --adopt | at /logs, which the service does not mount
+    old '--mount=type=bind,source='$data',target=/$(id)'  | --adopt | or use '--drop-mount=/$(id)'
     old --mount={source=pg\,target=/logs,source=x\,target=/x\,readonly} | --adopt --drop-mount=/logs | adopting: yes
     old; docker fake set db diff=$'C /etc\nA /etc/a\nA /tmp/b' | --adopt | outside its mounts: /etc/a (see
 END

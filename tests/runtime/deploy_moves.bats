@@ -110,6 +110,22 @@ setup() { restore_host incoming; }
   refuses 'has lost nearly all of its files' deploy offer_volume "$data"
 }
 
+@test "a copy is as private as the old one" {
+  chmod 0755 "$data"
+  run_bash deploy/transfer 'is_open "$1" && ! is_open "$2" && is_hidden "$2/a/b" && ! is_hidden /usr/bin' \
+    "$data" "$new_data"
+  assert_status 0
+
+  write_db "$HERD_ROOT/srv/private/rows"
+  succeeds db --receive=/data "--hide=$HERD_ROOT/srv/private/rows"
+  assert_equal "$(stat --format %a "$HERD_ROOT/srv/private")" 700
+}
+
+@test "a recommended option is one word" {
+  run_bash common/messages 'is_run_by_herdc=yes; service_option db "$1"' '--drop-mount=/a $(touch ran)'
+  assert_equal "$output" "--service-option 'db=--drop-mount=/a \$(touch ran)'"
+}
+
 @test "a restore that has written nothing is refused" {
   succeeds deploy require_restored "$data"
   assert_output "restored 1 file with 5 bytes in $data"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the style of the source files: line length, formatting by shfmt, and guards in shell scripts.
+"""Checks the style of the source files: line length, formatting by shfmt, guards in shell scripts, and quoted advice.
 
     tests/style/check.py            Check all files that git tracks
     tests/style/check.py PATH…      Check these files, and the tracked files in these directories
@@ -33,6 +33,12 @@ POSSIBLE_GUARD = re.compile(
        | (^ | [;&|{{()] | \b(then|else|do)) \s* !\s (?!((?!\|\|).|\\\n)* \|\| \s*{LEAVING.pattern})""",
     re.MULTILINE | re.VERBOSE,
 )
+
+# Messages that recommend a command between backticks.
+HANDLES_HOST_NAMES = re.compile(r"/compiler/(cli|deploy|remote|tools/import)/.*\.cpp$")
+FORMAT_CALL = re.compile(r'fmt::format\(\s*((?:"(?:[^"\\\n]|\\.)*"\s*)+)')
+COMMAND_WITH_FIELD = re.compile(r"(herdc|docker|git|ssh|--\w).*\{\d*\}")
+UNQUOTED_IN_SHELL = re.compile(r'\\`(herdc|docker) [^`"$\n]*\$(?!\(quoted |word\b)')
 
 
 def is_shell(path):
@@ -140,6 +146,19 @@ def check_script(path, text):
             yield f"{path}:{line}: use `if`, because the action after `||` does not leave the function or the loop"
 
 
+def check_advice(path, text):
+    """Yields an error for each recommended command with a value that does not pass the shell writer."""
+    if is_shell(path):
+        if "/runtime/" in str(path.resolve()) and "/compiler/" in str(path.resolve()):
+            for found in UNQUOTED_IN_SHELL.finditer(text):
+                yield f"{path}:{text.count(chr(10), 0, found.start()) + 1}: pass the words of this command to `quoted`"
+    elif HANDLES_HOST_NAMES.search(str(path.resolve())):
+        for call in FORMAT_CALL.finditer(text):
+            message = re.sub(r'"\s*"', "", call[1])
+            if any(COMMAND_WITH_FIELD.match(part) for part in message.split("`")[1::2]):
+                yield f"{path}:{text.count(chr(10), 0, call.start()) + 1}: use `artifact::advice`, which quotes values"
+
+
 def check_file(path):
     """Returns the error messages for one source file."""
     text = path.read_text(encoding="utf-8")
@@ -150,7 +169,7 @@ def check_file(path):
     ]
     if is_shell(path):
         errors += check_script(path, text)
-    return errors
+    return errors + list(check_advice(path, text))
 
 
 def main(arguments):

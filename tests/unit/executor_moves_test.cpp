@@ -18,6 +18,7 @@ struct MovingShop : Shop {
     for (const auto* name : {"db", "fill"}) declare(name, "h2");
     report_data("h1", "db");
     record.data["db"]["h1"] = {"rows"};
+    record.placements = record.data;
   }
 
   void declare(const std::string& name, const std::string& host) {

@@ -7,6 +7,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/output/content.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/spelling.h"
@@ -113,10 +114,11 @@ class Blame {
                           environment_);
     }
     if (run_.compilation.sources.find(path)) {
-      return report_fatal(fmt::format("`{0}` is a source file; use `herdc blame --impact {0}:LINE` to find "
-                                      "the lines that it generates",
-                                      path),
-                          environment_);
+      return report_fatal(
+          artifact::advice("`{0}` is a source file; use `herdc blame --impact {0}:LINE` to find "
+                           "the lines that it generates",
+                           path),
+          environment_);
     }
     for (const auto& one : files_) names.push_back(one.file.path);
     const auto near = did_you_mean(path, names).text;

@@ -7,6 +7,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/deploy/executor/images.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/images/source_context.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
@@ -79,7 +80,7 @@ class ImagePublisher {
           fmt::format("{}/{}/images/bundle/{}.tar.sha256", directory_, cluster.tree.name, key));
       const bool is_bundled = label && label->starts_with("# " + recorded.id);
       if (has_registry(cluster) ? !recorded.digest.empty() : is_bundled) continue;
-      environment_.err << fmt::format(
+      environment_.err << artifact::advice(
           "herdc: warning: {} was not published, because this Docker engine lacks its recorded build; if a "
           "host needs it, run `herdc lock --refresh {}` and repeat this command\n",
           key, key.substr(0, key.find('@')));

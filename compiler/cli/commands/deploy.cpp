@@ -10,6 +10,7 @@
 #include "compiler/deploy/checkout/deploy_checkout.h"
 #include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/intent.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/summary_cache.h"
@@ -328,7 +329,7 @@ Status require_present_hosts(const std::vector<deploy::Deployment::Host>& earlie
   const auto former = deploy::former_hosts(earlier, present);
   const deploy::Names allowed(options.remote.former_hosts.begin(), options.remote.former_hosts.end());
   if (std::ranges::includes(allowed, former)) return success();
-  return Failure{fmt::format(
+  return Failure{artifact::advice(
       "that version has hosts that have since been deleted, retired or given another address: {}\n"
       "To leave them out, undo only the unwanted change in the present source, and deploy it.\n"
       "To admit them again and send them the present secrets, pass `--allow-host {}`.",

@@ -7,6 +7,7 @@
 #include "compiler/cli/remote.h"
 #include "compiler/deploy/executor/deployed.h"
 #include "compiler/deploy/executor/images.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -139,8 +140,8 @@ class ExecCommand {
 int run_exec(const Options& options, Environment& environment) {
   if (std::error_code ignored;
       !options.file.ends_with(".herd") && !std::filesystem::is_directory(options.file, ignored)) {
-    return report_fatal(fmt::format("put `--` before the command: `herdc exec {} -- {}`",
-                                    options.remote.service, options.file),
+    return report_fatal(artifact::advice("put `--` before the command: `herdc exec {} -- {}`",
+                                         options.remote.service, options.file),
                         environment);
   }
   return with_remote(

@@ -7,6 +7,7 @@
 #include "compiler/cli/restoration.h"
 #include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/local_history.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/views.h"
 #include "compiler/output/paths.h"
 #include "compiler/pipeline/registry.h"
@@ -242,7 +243,7 @@ class RollbackCommand {
       remote_.emit(Event::output(*differences));
       if (!options_.remote.trust) {
         // Unlike its ID, the digest does not let a host exchange the sources after the review.
-        return Failure{fmt::format(
+        return Failure{artifact::advice(
             "the sources of that deployment come from a host, which can forge them; review the differences "
             "above, and repeat the command with `--to {} --trust`; or select a reviewed commit with `--to "
             "COMMIT`",
@@ -309,8 +310,8 @@ class RollbackCommand {
     if (entry.restores.empty() || is_restorable_from_git(entry)) {
       // Earlier secrets files would undo rotations, and lack the values that were added since.
       const auto secrets_files = path_in(project_, "herd.secrets*.yml");
-      steps.push_back(fmt::format("git restore --source={:.12} -- {} ':(exclude){}'", entry.commit,
-                                  project_.root, secrets_files));
+      steps.push_back("git restore " + artifact::command_line({"--source=" + entry.commit.substr(0, 12), "--",
+                                                               project_.root, ":(exclude)" + secrets_files}));
       if (!project_.files->location().empty()) {
         steps.emplace_back("# also restore any file that the project uses outside its directory");
       }
@@ -320,8 +321,8 @@ class RollbackCommand {
         paths.push_back(path_in(project_, path));
       }
       if (paths.empty()) return;
-      steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", restored_digest_,
-                                  join(paths, ", ")));
+      steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}",
+                                  artifact::command_line({restored_digest_}), printable(join(paths, ", "))));
       if (std::ranges::any_of((*select_cluster(current_->compilation, options_))->images.contexts,
                               [](const auto& image) { return image.second.source != nullptr; })) {
         steps.emplace_back("# also revert any change to the build contexts of images");

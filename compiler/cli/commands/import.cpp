@@ -6,6 +6,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/import_project.h"
 #include "compiler/tools/import/printer.h"
@@ -69,11 +70,12 @@ int run_import(const Options& options, Environment& environment) {
   const bool has_services = given.kind == "compose" || given.kind == "host";
   show_remarks(outcome->draft, has_services, environment.out);
   environment.out << "\n";
-  if (root != ".") environment.out << fmt::format("next: cd {}\n", printable(root));
+  if (root != ".") environment.out << fmt::format("next: cd {}\n", printable(artifact::command_line({root})));
   const bool can_adopt = has_services && !outcome->has_errors;
   const auto* next = outcome->needs_lock ? "lock" : can_adopt ? "deploy --adopt --dry-run" : "check";
-  environment.out << fmt::format("next: herdc {}{}\n", next,
-                                 entry == default_entry ? "" : " " + printable(entry));
+  environment.out << fmt::format(
+      "next: herdc {}{}\n", next,
+      entry == default_entry ? "" : " " + printable(artifact::command_line({entry})));
 
   const auto is_loss = [](const auto& remark) { return remark.first.kind == Remark::Kind::lost; };
   const bool has_losses = !given.accepts_losses && std::ranges::any_of(outcome->draft.remarks, is_loss);

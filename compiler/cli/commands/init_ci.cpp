@@ -217,7 +217,7 @@ class CiSetup {
                       join_path(location_, workflow_path())));
     }
     say(fmt::format("next: let the key of CI log in to each host: ssh-copy-id -f -i {}.pub USER@HOST",
-                    key_file_));
+                    artifact::posix_word(key_file_)));
     say(fmt::format(
         "next: restrict the environment `production` to the default branch, and give it these {}:",
         is_github() ? "secrets" : "protected variables"));
@@ -235,8 +235,8 @@ class CiSetup {
       say("  HERD_VAULT_PASSWORD: the password of the vaults");
     }
     say("next: unless the runners have herdc, put the URL and the digest of its tarball into ci/install.sh");
-    say(fmt::format("next: run `herdc build{}`, and commit all files",
-                    shell_option("--env", options_.choices.environment)));
+    say(fmt::format("next: run `{}`, and commit all files",
+                    "herdc build" + shell_option("--env", options_.choices.environment)));
   }
 
   const Project& project_;

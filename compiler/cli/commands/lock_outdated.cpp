@@ -5,6 +5,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/tools/pin/pin_images.h"
@@ -41,7 +42,8 @@ class OutdatedList {
     const auto state = pin::query_tag(name, logins, environment_);
     if (!state) return fail(name.text(), state.failure());
     if (!pinned.empty() && state->digest != pinned) {
-      add(name.text(), fmt::format("digest {:.19}", state->digest), "herdc lock --refresh " + name.text());
+      add(name.text(), fmt::format("digest {:.19}", state->digest),
+          artifact::command_line({"herdc", "lock", "--refresh", name.text()}));
     }
     add_tags(name.text(), name.tag, state->tags);
   }
@@ -51,7 +53,8 @@ class OutdatedList {
     if (!commits) return fail(pin.url, commits.failure());
     const auto name = fmt::format("{} {}", root, pin.tag);
     if (const auto found = commits->find(pin.tag); found != commits->end() && found->second != pin.commit) {
-      add(name, fmt::format("commit {:.12}", found->second), "herdc lock --refresh " + root);
+      add(name, fmt::format("commit {:.12}", found->second),
+          artifact::command_line({"herdc", "lock", "--refresh", root}));
     }
     const auto tags = *commits | std::views::keys;
     add_tags(name, pin.tag, {tags.begin(), tags.end()});

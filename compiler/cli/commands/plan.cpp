@@ -8,6 +8,8 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/diff/groups.h"
+#include "compiler/diff/trust.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
@@ -77,8 +79,9 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
   }
 }
 
-bool changes_something(const std::vector<diff::ClusterPreview>& clusters) {
-  return std::any_of(clusters.begin(), clusters.end(), [](const diff::ClusterPreview& chapter) {
+bool changes_something(const diff::Preview& plan) {
+  if (!plan.trust.empty()) return true;
+  return std::any_of(plan.clusters.begin(), plan.clusters.end(), [](const diff::ClusterPreview& chapter) {
     return !chapter.moves.empty() ||
            std::any_of(chapter.resource_changes.begin(), chapter.resource_changes.end(),
                        [](const diff::ResourceChange& planned) {
@@ -135,7 +138,7 @@ void show_plan_diagnostics(const CompiledProject& run, const Options& options, E
     if (quota.admit(one)) {
       environment.err << diagnostics::render_text(one, run.compilation.sources,
                                                   text_style(options, environment, run.root))
-                      << fmt::format("run `herdc explain {}` for details\n\n", code_text(one.code));
+                      << artifact::advice("run `herdc explain {}` for details\n\n", code_text(one.code));
     }
   }
   environment.err << quota.summary();
@@ -149,8 +152,8 @@ int run_plan(const Options& options, Environment& environment) {
   if (project->files->status(project->entry).kind == FileKind::missing &&
       !platform::commit_id(project->root, options.file, environment).empty()) {
     return report_fatal(
-        fmt::format("`{0}` is a git revision, not a file; did you mean `herdc plan --from {0}`?",
-                    options.file),
+        artifact::advice("`{0}` is a git revision, not a file; did you mean `herdc plan --from {0}`?",
+                         options.file),
         environment);
   }
   Notes notes;
@@ -158,10 +161,12 @@ int run_plan(const Options& options, Environment& environment) {
   if (!baseline) return exit_fatal;
   const auto settings = settings_of(options, environment);
   auto now = trace(*project, settings);
+  const auto find_ignored = [&](const auto& paths) {
+    return platform::ignored_files(project->root, paths, environment);
+  };
   if (now.run->sink.has_errors()) {
-    if (options.format != "text") {
-      environment.out << show({{}, notes, to_findings(errors_of(*now.run), *now.run)}, options.format);
-    }
+    const auto trust = diff::compare_trust({*baseline->files}, {*project->files}, find_ignored);
+    environment.out << show({{}, notes, to_findings(errors_of(*now.run), *now.run), trust}, options.format);
     return show_diagnostics(*now.run, options, environment);
   }
   auto before = compile_baseline(*baseline, options.from, settings, *now.run, notes);
@@ -181,13 +186,16 @@ int run_plan(const Options& options, Environment& environment) {
   accounted.insert(accounted.end(), options.moved_volumes.begin(), options.moved_volumes.end());
   accounted.insert(accounted.end(), options.restored_volumes.begin(), options.restored_volumes.end());
   const auto clusters = compare(before, now, accounted);
-  environment.out << show({clusters, notes, all_findings(*before.run, *now.run)}, options.format);
+  const auto trust = diff::compare_trust({*baseline->files, &before.run->compilation},
+                                         {*project->files, &now.run->compilation}, find_ignored);
+  const diff::Preview plan{clusters, notes, all_findings(*before.run, *now.run), trust};
+  environment.out << show(plan, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);
   for (auto* side : {&before, &now}) {
     environment.retained.push_back(std::make_shared<Traced>(std::move(*side)));
   }
-  return code == exit_success && options.exit_code && changes_something(clusters) ? exit_findings : code;
+  return code == exit_success && options.exit_code && changes_something(plan) ? exit_findings : code;
 }
 
 }  // namespace herdc::cli

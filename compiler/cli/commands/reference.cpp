@@ -6,6 +6,8 @@
 #include "compiler/backend/api/engine.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/formats/artifact/advice.h"
+#include "compiler/formats/artifact/markdown.h"
 #include "compiler/frontend/resolve/functions.h"
 #include "compiler/frontend/syntax/tokens.h"
 #include "compiler/frontend/syntax/units.h"
@@ -111,19 +113,20 @@ std::vector<const BlockTypeInfo*> sorted_block_types() {
 
 // --- Markdown ---
 
-std::string row(const Field& field) {
-  const auto fallback = field.is(schema::required) ? std::string("required")
-                        : field.fallback.empty()   ? ""
-                                                   : fmt::format("`{}`", field.fallback);
-  return fmt::format("| `{}` | `{}` | {} | {} | {} |\n", field.name, replace_all(field.type_text, "|", "\\|"),
-                     fallback, field.is(schema::varies) ? "yes" : "", field.doc);
+using artifact::Markdown;
+
+Markdown row(const Field& field) {
+  const auto fallback = field.is(schema::required) ? Markdown("required") : Markdown::code(field.fallback);
+  return Markdown::table_row({Markdown::code(field.name), Markdown::code(field.type_text), fallback,
+                              field.is(schema::varies) ? Markdown("yes") : Markdown(),
+                              Markdown::built_in(field.doc)});
 }
 
-std::string section(const BlockTypeInfo& shape) {
-  auto text =
-      fmt::format("\n## {}`{}`\n\n{}\n\n", shape.is_kind ? "" : "record ", shape.name, summary_of(shape));
+Markdown section(const BlockTypeInfo& shape) {
+  auto text = shape.is_kind ? Markdown("\n## ") : Markdown("\n## record ");
+  text += Markdown::code(shape.name) + "\n\n" + Markdown::built_in(summary_of(shape)) + "\n\n";
   if (shape.fields.empty()) return text + "This block has no fields.\n";
-  text += "| field | type | default | per host | description |\n|---|---|---|---|---|\n";
+  text += Markdown::table_head({"field", "type", "default", "per host", "description"});
   for (const auto id : shape.fields) text += row(schema::info(id));
   return text;
 }
@@ -169,39 +172,40 @@ void collect_fields(schema::BlockType shape, std::vector<const Field*>& found) {
   }
 }
 
-std::string matrix(schema::BlockType kind) {
+Markdown matrix(schema::BlockType kind) {
   const auto engines = engines_for(kind);
-  std::string head = "| field |", rule = "|---|", rows, notes;
-  for (const auto* engine : engines) {
-    head += fmt::format(" {} |", schema::traits_of(engine->name).title), rule += "---|";
-  }
+  std::vector<Markdown> titles = {"field"};
+  for (const auto* engine : engines) titles.push_back(Markdown::text(schema::traits_of(engine->name).title));
+  Markdown rows, notes;
   std::vector<const Field*> fields;
   collect_fields(kind, fields);
   for (const auto* field : fields) {
     const auto name = field->owner == kind
                           ? std::string(field->name)
                           : fmt::format("{}.{}", schema::info(field->owner).name, field->name);
-    std::string cells;
+    std::vector cells = {Markdown::code(name)};
     bool is_listed = field->owner == kind;
     for (const auto* engine : engines) {
       const auto support = backend::support_of(*engine->engine, field->id);
-      cells += fmt::format(" {} |", support_word(support.fidelity));
+      cells.push_back(Markdown::text(support_word(support.fidelity)));
       is_listed |= support.fidelity != Fidelity::exact;
       if (support.fidelity == Fidelity::approximate) {
-        notes +=
-            fmt::format("- `{}` on {}: {}.\n", name, schema::traits_of(engine->name).title, support.note);
+        const auto title = Markdown::text(schema::traits_of(engine->name).title);
+        notes += Markdown::list_item(cells.front() + " on " + title + ": " +
+                                     Markdown::built_in(support.note) + ".");
       }
     }
-    if (is_listed) rows += fmt::format("| `{}` |{}\n", name, cells);
+    if (is_listed) rows += Markdown::table_row(cells);
   }
-  return fmt::format("\n### Support for `{}`\n\n{}\n{}\n{}\n{}", schema::info(kind).name, head, rule, rows,
-                     notes);
+  return "\n### Support for " + Markdown::code(schema::info(kind).name) + "\n\n" +
+         Markdown::table_head(titles) + rows + "\n" + notes;
 }
 
 std::string markdown_page() {
-  std::string text(page_head);
-  for (const auto* shape : sorted_block_types()) text += section(*shape);
-  return text + std::string(matrix_head) + matrix(schema::BlockType::app) + matrix(schema::BlockType::job);
+  auto page = Markdown::built_in(page_head);
+  for (const auto* shape : sorted_block_types()) page += section(*shape);
+  page += Markdown::built_in(matrix_head) + matrix(schema::BlockType::app) + matrix(schema::BlockType::job);
+  return page.source();
 }
 
 // --- Terminal ---
@@ -234,8 +238,8 @@ std::string describe_values(const Type& type) {
     return describe_values(type.element.front());
   }
   if (type.form == Type::Form::record) {
-    return fmt::format("a record; run `herdc reference {0}` for its fields",
-                       schema::info(type.shapes.front()).name);
+    return artifact::advice("a record; run `herdc reference {0}` for its fields",
+                            schema::info(type.shapes.front()).name);
   }
   return sema::describe_field_type(type);
 }

@@ -175,10 +175,11 @@ class SecretActions {
     }
     if (auto usable = store->require_key(); !usable) return usable;
     if (const auto absent = require_absent_from_hosts(missing); !absent) {
-      return Failure{fmt::format(
-          "cannot generate {}, because {}; restore an existing value from git, or run "
-          "`openssl rand -hex 24 | {}` for a secret that is new",
-          enumerate({missing.begin(), missing.end()}), absent.failure().message, command("set NAME"))};
+      return Failure{
+          fmt::format("cannot generate {}, because {}; restore an existing value from git, or run "
+                      "`{}` for a secret that is new",
+                      enumerate({missing.begin(), missing.end()}), absent.failure().message,
+                      "openssl rand -hex 24 | " + command("set NAME"))};
     }
     remote::Secrets values;
     for (const auto& name : missing) values[name] = remote::random_secret();

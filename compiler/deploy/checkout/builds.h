@@ -38,8 +38,8 @@ class ImageBuilds {
   bool build_outdated(const BuildRequest& request);
 
   /// Checks the builds of sources that came from the hosts, because a host could forge a build together with
-  /// its image. If a build is not among the `known` ones, no host may supply images any more. If the project
-  /// signs its builds, such a build must be signed instead, or this returns false.
+  /// its image. A build that is not among the `known` ones must be signed if the project signs its builds,
+  /// and must otherwise be on this machine.
   bool distrust_unsigned_builds(const Builds& known);
 
   /// Returns the check for `Request::admit`, which refers to this object.

@@ -6,6 +6,7 @@
 
 #include "compiler/deploy/executor/rollout/progress.h"
 #include "compiler/deploy/executor/waits/wait.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
@@ -16,8 +17,8 @@ namespace herdc::deploy {
 namespace {
 
 Failure advise_rebuild(const std::string& reason, const Deployment::Image& image) {
-  return {fmt::format("{}\nTo build it from its Dockerfile, run `herdc deploy --rebuild {}`.", reason,
-                      image.name)};
+  return {artifact::advice("{}\nTo build it from its Dockerfile, run `herdc deploy --rebuild {}`.", reason,
+                           image.name)};
 }
 
 }  // namespace

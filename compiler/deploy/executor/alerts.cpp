@@ -5,6 +5,7 @@
 #include "compiler/deploy/executor/periodic.h"
 #include "compiler/deploy/executor/rollout/progress.h"
 #include "compiler/deploy/planner/silences.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -34,7 +35,7 @@ Answer notify(const Hosts& hosts, const Words& arguments) {
 }
 
 std::string describe_command(const HistoryEntry& entry) {
-  return fmt::format("`herdc {}` by {}@{}", entry.command, entry.user, entry.machine);
+  return fmt::format("`{}` by {}@{}", "herdc " + entry.command, entry.user, entry.machine);
 }
 
 }  // namespace
@@ -118,7 +119,7 @@ bool test_alerts(const Hosts& hosts, const EventSink& emit) {
   if (answer.ok()) {
     emit(Event::summary("The test message was sent.", lines));
   } else {
-    emit(Event::error(fmt::format("the test has failed; see `herdc logs {}`", alerts.notifier), lines));
+    emit(Event::error(artifact::advice("the test has failed; see `herdc logs {}`", alerts.notifier), lines));
   }
   return answer.ok();
 }

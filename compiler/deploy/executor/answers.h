@@ -5,7 +5,8 @@
 
 #include "compiler/deploy/planner/report.h"
 
-/// The results of the operations of `HostClient`. Their strings come from a host, and may contain anything.
+/// The results of the operations of `HostClient`. Their plain strings come from a host, and may contain
+/// anything.
 namespace herdc::deploy {
 
 /// The part of a result that all operations have.
@@ -73,7 +74,13 @@ struct PullAnswer : Answer {
 };
 
 struct TransferAnswer : Answer {
-  std::int64_t bytes = 0;  ///< that a volume occupies, or that a pass has sent
+  std::int64_t bytes = 0;  ///< that a pass has sent
+};
+
+/// What the old host reports about a volume; see `UsageReport`.
+struct OfferAnswer : Answer {
+  std::int64_t bytes = 0;
+  bool is_hidden = false, is_open = false;
 };
 
 struct LayersAnswer : Answer {

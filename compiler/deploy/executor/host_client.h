@@ -164,11 +164,12 @@ class HostClient {
 
   // --- Moving data; see runtime/deploy/moves.sh ---
 
-  /// Creates a volume that no service may use yet, and returns its storage.
-  TextAnswer receive(const DataMove::Volume& volume) const;
+  /// Creates a volume that no service may use yet, and returns its storage. The directories that it creates
+  /// above the `hidden` storage are private.
+  TextAnswer receive(const DataMove::Volume& volume, const Names& hidden) const;
   /// Each prepares a host for `copy_from`: the old one, which also measures the volume, and the new one.
-  TransferAnswer offer_volume(const std::string& storage) const;
-  Answer expect_volume(const std::string& storage, std::int64_t bytes) const;
+  OfferAnswer offer_volume(const std::string& storage) const;
+  Answer expect_volume(const std::string& storage, const OfferAnswer& offer) const;
   enum class Pass { first, last, repair, verify };
   /// Relays one pass from `source` to this host. The answer is waiting if the first pass has missed files, or
   /// the verification finds differences.

@@ -53,24 +53,28 @@ struct TransferLog {
 
 }  // namespace
 
-TextAnswer HostClient::receive(const DataMove::Volume& volume) const {
+TextAnswer HostClient::receive(const DataMove::Volume& volume, const Names& hidden) const {
   const Script script{*volume.service};
-  const auto words = concat({{"core/" + script.service.name + ".sh", "--receive=" + volume.target},
-                             hosts_.service_options(script.service.name, name()),
-                             hosts_.moving_options(name())});
+  auto words = concat({{"core/" + script.service.name + ".sh", "--receive=" + volume.target},
+                       hosts_.service_options(script.service.name, name()),
+                       hosts_.moving_options(name())});
+  for (const auto& storage : hidden) words.push_back("--hide=" + storage);
   const auto answer = in_release("run", words, secrets_for(script));
   if (const auto* line = answer.report.find<VolumeReport>()) return {answer, line->storage};
   return {answer.ok() ? Answer::failure("the host did not report the volume") : Answer(answer)};
 }
 
-TransferAnswer HostClient::offer_volume(const std::string& storage) const {
+OfferAnswer HostClient::offer_volume(const std::string& storage) const {
   const auto answer = call(Duration::change, {{"offer_volume", storage}});
   const auto* size = answer.report.find<UsageReport>();
-  return {answer, size == nullptr ? 0 : size->used};
+  if (size == nullptr) return {answer};
+  return {answer, size->used, size->is_hidden, size->is_open};
 }
 
-Answer HostClient::expect_volume(const std::string& storage, std::int64_t bytes) const {
-  return call(Duration::change, {{"expect_volume", storage, std::to_string(bytes)}});
+Answer HostClient::expect_volume(const std::string& storage, const OfferAnswer& offer) const {
+  Words words = {"expect_volume", storage, std::to_string(offer.bytes)};
+  if (offer.is_hidden && offer.is_open) words.emplace_back("--hidden");
+  return call(Duration::change, {std::move(words)});
 }
 
 TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::Volume& volume,

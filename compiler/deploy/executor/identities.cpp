@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/remote/ssh.h"
 #include "compiler/support/base/text.h"
 
@@ -10,14 +11,15 @@ namespace {
 
 std::string explain_failure(const std::string& host, const Answer& answer) {
   if (const auto& lock = answer.lock_holder) {
-    return fmt::format(
+    return artifact::advice(
         "another deployment is in progress: {}@{} (process {}) since {}; if it is no longer running, pass "
         "`--break-lock {}`",
         lock->user, lock->machine, lock->pid, lock->since, lock->token);
   }
   if (answer.is_claimable) {
-    return fmt::format("{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.",
-                       answer.reason(), host);
+    return artifact::advice(
+        "{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.", answer.reason(),
+        host);
   }
   return answer.reason();
 }

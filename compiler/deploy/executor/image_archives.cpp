@@ -9,6 +9,7 @@
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/host_client.h"
 #include "compiler/deploy/executor/waits/wait.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/decompress.h"
 #include "compiler/formats/oci/tar.h"
@@ -187,7 +188,7 @@ Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
   if (!layers) try_each(remote_sources(image));
   if (layers) return layers;
 
-  auto message = fmt::format(
+  auto message = artifact::advice(
       "image {0} ({1}) is not on the deploying machine, in the registry or on a reachable host; to build it "
       "again, run `herdc deploy --rebuild {0}`",
       image.name, image.id);

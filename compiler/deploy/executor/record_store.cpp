@@ -15,15 +15,21 @@ bool RecordStore::read(const std::string& first_host) {
   if (std::ranges::all_of(known_.all(), [](const auto& entry) { return entry.second.record.empty(); })) {
     known_.identify(known_.other_machines());  // --limit may select only new hosts
   }
-  std::vector<Record> records;
-  Names seen = {""};  // first lines
+  std::map<std::string, Record> records;       // by host
+  std::map<std::string, std::string> keepers;  // a host that has each record, by its first line
   for (const auto& [host, identity] : known_.all()) {
-    if (host != first_host && (!hosts_.keeps_records(host) || seen.contains(identity.record))) continue;
+    if (host != first_host && (!hosts_.keeps_records(host) || identity.record.empty())) continue;
+    if (host != first_host && keepers.contains(identity.record)) {
+      // Another copy only confirms the placements, so its large members are left out.
+      records[host].placements = records.at(keepers.at(identity.record)).placements;
+      continue;
+    }
     const auto answer = HostClient(hosts_, host).read_record();
     if (!require(host, answer, emit_)) return false;
+    if (answer.text.empty()) continue;
     if (auto record = parse_record(answer.text)) {
-      seen.insert(answer.text.substr(0, answer.text.find('\n')));
-      records.push_back(std::move(*record));
+      keepers.emplace(answer.text.substr(0, answer.text.find('\n')), host);
+      records[host] = std::move(*record);
     } else {
       const auto warning = fmt::format("warning: {}: {}, so it is ignored", host, record.failure().message);
       emit_(Event::finding(warning).on(host));

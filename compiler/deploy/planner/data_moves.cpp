@@ -7,6 +7,7 @@
 #include <ranges>
 
 #include "compiler/deploy/planner/moved_names.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -165,11 +166,43 @@ class MoveFinder {
             departure.volume.service->name, departure.from));
         continue;
       }
+      if (!is_confirmed(departure)) {
+        refuse_unconfirmed(departure);
+        continue;
+      }
       DataMove move{.from = departure.from, .to = departure.to, .is_committed = departure.is_committed};
       add_volume(move, departure.volume);
       while (take_companion(move)) continue;
       draft_.moves.push_back(std::move(move));
     }
+  }
+
+  /// Returns whether more than a host's own report says that it has the data. Otherwise any host could put
+  /// its files into the volume of a service elsewhere.
+  bool is_confirmed(const Departure& departure) const {
+    if (departure.from == departure.to || departure.is_committed) return true;  // the new host agrees
+    const auto& volume = departure.volume;
+    const auto is_declared = [&](const model::Relocation& relocation) {
+      return relocation.volume == volume.name && relocation.from.contains(departure.origin());
+    };
+    if (std::ranges::any_of(scope_.intent.relocations, is_declared)) return true;
+    return std::ranges::any_of(draft_.record.placements, [&](const auto& entry) {
+      const auto& [service, by_host] = entry;
+      const auto volumes = by_host.find(departure.from);
+      // Another service that had the volume may have been renamed.
+      return volumes != by_host.end() &&
+             (service == volume.service->name || volumes->second.contains(volume.name));
+    });
+  }
+
+  void refuse_unconfirmed(const Departure& departure) {
+    refuse(
+        fmt::format("{0} reports that it has volume {1}, but the deployment record on the other hosts does "
+                    "not show that\n"
+                    "If the data is really there, name it in a `previous` block of the volume. Otherwise "
+                    "find out why {0} has "
+                    "a container of {2}; see docs/how-to/break-in.md.",
+                    departure.from, departure.volume.name, departure.volume.old_service));
   }
 
   /// Adds another volume of one of the move's services. Returns false if there is none.
@@ -384,7 +417,7 @@ class MoveFinder {
           "If {2} has the data, list it in `hosts` and `retired` until the data has moved.\n",
           volume, old.text(), old.host);
     }
-    refuse(fmt::format(
+    refuse(artifact::advice(
         "{0}If {1} has never had that volume, as in a new environment, pass `--allow-data-change {2}` once, "
         "or limit the block to the environment that has: `previous if environment.name == \"NAME\" {{ ... "
         "}}`.\n"
@@ -505,7 +538,8 @@ class MoveFinder {
       const auto* container = draft_.find<ContainerReport>(move.from, stopped);
       if (container != nullptr && container->is_kept_stopped &&
           !scope_.is_among(stopped, scope_.overrides.started_services)) {
-        refuse(fmt::format("{0} was stopped on request, and a move starts it; pass `--start {0}`", stopped));
+        refuse(artifact::advice("{0} was stopped on request, and a move starts it; pass `--start {0}`",
+                                stopped));
       }
     }
 

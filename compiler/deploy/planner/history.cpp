@@ -20,6 +20,13 @@ constexpr std::pair<const char*, std::string HistoryEntry::*> entry_strings[] = 
 constexpr std::pair<const char*, bool HistoryEntry::*> entry_flags[] = {
     {"is_modified", &HistoryEntry::is_modified}, {"is_partial", &HistoryEntry::is_partial}};
 
+/// The other strings are only shown.
+bool has_valid_names(const json::Value& entry) {
+  static const Regex time(R"([0-9T:.Z-]{0,40})"), digest("[0-9a-f]{0,64}");
+  return time.matches(entry.text_at("id")) && time.matches(entry.text_at("restores")) &&
+         digest.matches(entry.text_at("commit")) && digest.matches(entry.text_at("sources"));
+}
+
 }  // namespace
 
 json::Value to_json(const HistoryEntry& entry) {
@@ -34,7 +41,7 @@ History merge_logs(const std::vector<std::string>& logs) {
   for (const auto& log : logs) {
     for (const auto line : std::views::split(log, '\n') | std::views::take(max_log_lines)) {
       const auto object = json::parse(std::string_view(line.begin(), line.end()));
-      if (!object || object->text_at("id").empty()) continue;
+      if (!object || object->text_at("id").empty() || !has_valid_names(*object)) continue;
       auto& entry = entries[{object->text_at("id"), object->text_at("machine")}];
       if (!entry.result.empty()) continue;  // the line for a command's end supersedes the one for its start
       for (const auto& [key, member] : entry_strings) entry.*member = object->text_at(key);

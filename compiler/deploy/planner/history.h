@@ -5,7 +5,8 @@
 
 #include "compiler/support/base/json.h"
 
-/// The history of commands, which the hosts keep. Hosts are not trusted, so each string may contain anything.
+/// The history of commands, which the hosts keep. Hosts are not trusted, so `merge_logs` validates the
+/// times and the digests. The other strings may contain anything.
 namespace herdc::deploy {
 
 struct HistoryEntry {

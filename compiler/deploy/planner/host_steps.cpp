@@ -4,6 +4,7 @@
 
 #include "compiler/deploy/planner/data_moves.h"
 #include "compiler/deploy/planner/route_names.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
@@ -23,7 +24,9 @@ class HostPlanner {
     if (const auto* owner = report_.find<IdentityReport>(); owner != nullptr && owner->action == take_over) {
       add(TakeOver{}, "take over", owner->changes);
     }
-    if (files->is_drained) note(fmt::format("it is drained; `herdc undrain {}` puts it back", host_.name));
+    if (files->is_drained) {
+      note(artifact::advice("it is drained; `herdc undrain {}` puts it back", host_.name));
+    }
     add_script(SetUpHost{}, *setup);
     for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
     plan_removals();
@@ -66,9 +69,9 @@ class HostPlanner {
                       std::back_inserter(draft_.steps));
     add(Retire{}, "retire", {"its secrets, units and rules are deleted, and its data is kept"});
     if (scope_.is_limited()) {
-      draft_.plan.refusals.push_back(fmt::format(
-          "retiring {0} changes the other hosts too; remove --limit, or exclude it with `--limit '!{0}'`",
-          host_.name));
+      draft_.plan.refusals.push_back(artifact::advice(
+          "retiring {0} changes the other hosts too; remove --limit, or exclude it with `--limit {1}`",
+          host_.name, "!" + host_.name));
     }
   }
 

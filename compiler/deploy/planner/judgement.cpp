@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -69,8 +70,8 @@ class ProblemFinder {
       add(row, "unknown", "it cannot be examined: " + differences).is_warning = !is_selected(row);
     } else if (!row.is_healthy && row.is_job && !is_idle(row)) {
       const auto message =
-          fmt::format("its state is `{0}`; see `herdc logs {1}`, and repeat it with `herdc run {1}`",
-                      row.health, row.declaration);
+          artifact::advice("its state is `{0}`; see `herdc logs {1}`, and repeat it with `herdc run {1}`",
+                           row.health, row.declaration);
       const auto* job = scope_.cluster.find_service(row.declaration);
       // The caller of a manual job has seen it fail, and it may never be meant to run again.
       add(row, "health", message).is_warning = job != nullptr && job->job == model::JobMode::manual;

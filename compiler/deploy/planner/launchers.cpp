@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/launchers.h"
 
 namespace herdc::deploy {
@@ -106,10 +107,10 @@ class LauncherPlanner {
         details.push_back(line->id + " " + reason);
         stop.ids.push_back(line->id);
       } else if (line->has_data) {
-        note(
-            fmt::format("{}, but has persistent volumes; `--prune --launch-option {}=--destroy={}` deletes "
-                        "it and its data",
-                        fact, launcher.engine, line->id));
+        note(artifact::advice(
+            "{}, but has persistent volumes; `--prune --launch-option {}=--destroy={}` deletes "
+            "it and its data",
+            fact, launcher.engine, line->id));
       } else {
         note(fact + (homes.empty() ? "; --prune removes it"
                                    : "; it keeps running until a deployment includes it and all hosts"));
@@ -168,7 +169,7 @@ class LauncherPlanner {
       for (const auto& launcher : cluster_.launchers) {
         if (!schema::traits_of(launcher.engine).uses_mesos || !launcher.workloads.contains(app)) continue;
         if (scope_.host_of(launcher).empty() || !scope_.includes(app)) {
-          note(fmt::format("app {0} has a new secret; restart it with `herdc restart {0}`", app));
+          note(artifact::advice("app {0} has a new secret; restart it with `herdc restart {0}`", app));
           continue;
         }
         std::get<Launch>(launch(launcher).work).restarts.push_back(app);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {
@@ -119,10 +120,10 @@ class MaintenancePlanner {
               fmt::format("{} is an app; to stop it, set `instances = 0` and deploy", app));
         } else if (line == lines.end() || (*line)->action != Report::Action::keep ||
                    !(*line)->error.empty()) {
-          plan_.refusals.push_back(
-              fmt::format("this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
-                          "deploy --only {0}`",
-                          app, launcher.name));
+          plan_.refusals.push_back(artifact::advice(
+              "this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
+              "deploy --only {0}`",
+              app, launcher.name));
         } else {
           add_stage({{RestartApp{&launcher, app}, host, "restart " + app}});
         }
@@ -139,7 +140,7 @@ class MaintenancePlanner {
       plan_.outages.push_back(fmt::format("{}: {}", name, reason));
       interrupted_.insert(name);
     } else {
-      plan_.refusals.push_back(fmt::format(
+      plan_.refusals.push_back(artifact::advice(
           "{0} would be unavailable: {1}; to accept that, pass `--allow-downtime {0}`", name, reason));
     }
   }
@@ -265,10 +266,10 @@ class MaintenancePlanner {
 
   void plan_reboot(const Host& host) {
     if (runs_herdc(host)) {
-      return plan_.notes.push_back(
-          fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
-                      "run `herdc undrain {0}`",
-                      host.name));
+      return plan_.notes.push_back(artifact::advice(
+          "{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
+          "run `herdc undrain {0}`",
+          host.name));
     }
     const bool was_drained = drained_.contains(host.name);
     take_out(host);
@@ -286,9 +287,9 @@ class MaintenancePlanner {
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;
     if (change_.skips_current && installed->image == host.os->id) {
       if (drained_.contains(host.name)) {  // its reinstallation may have failed at the end
-        plan_.refusals.push_back(
-            fmt::format("{0} has its current image, but is drained; run `herdc undrain {0}`, or leave it out",
-                        host.name));
+        plan_.refusals.push_back(artifact::advice(
+            "{0} has its current image, but is drained; run `herdc undrain {0}`, or leave it out",
+            host.name));
       }
       return false;
     }

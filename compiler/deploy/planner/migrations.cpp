@@ -1,5 +1,7 @@
 #include "compiler/deploy/planner/migrations.h"
 
+#include "compiler/formats/artifact/advice.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -48,7 +50,7 @@ std::vector<Migration> add_migrations(Draft& draft, const Names& users, const st
   for (const auto* job : find_dependent_jobs(draft.scope.cluster, users)) {
     const auto& host = job->hosts.front();
     if (!draft.scope.hosts.contains(host)) {
-      draft.plan.notes.push_back(fmt::format(
+      draft.plan.notes.push_back(artifact::advice(
           "{0} is not selected, so its job {1} is not repeated; run `herdc run {1}` if it is a migration",
           host, job->name));
       continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/data_moves.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -131,7 +132,7 @@ class OldCopyPlanner {
     const auto& line = *old.line;
     if (find_move(old, &DataMove::from, &DataMove::Volume::old_storage) == nullptr &&
         scope_.includes(line.service)) {
-      draft_.refuse(fmt::format(
+      draft_.refuse(artifact::advice(
           "the move of {0} from {1} to {2}:{3} is unfinished; deploy that change with `--move {0}` first",
           line.resource, old.host, line.peers.front(), line.peer_storage));
     }
@@ -169,15 +170,15 @@ class OldCopyPlanner {
       const auto advice =
           has_unknown_peer(line)
               ? "If that host is lost, see \"Use an old copy\" in docs/how-to/move-data.md."
-              : fmt::format("To move the data back, pass `--move {0} --delete-old-copy {0}`.", name);
+              : artifact::advice("To move the data back, pass `--move {0} --delete-old-copy {0}`.", name);
       draft_.refuse(fmt::format(
           "{}: {} is an old copy of {}, whose data has moved to {}:{}; use the current source\n{}", copy.host,
           line.storage, name, join(line.peers, ", "), line.peer_storage, advice));
     } else if (move == nullptr) {
       draft_.refuse(
-          fmt::format("{0}: the move or the restore of {1} to {2} is unfinished\nPass `--move {1}` or "
-                      "`--restore {1}` again.",
-                      copy.host, name, line.storage));
+          artifact::advice("{0}: the move or the restore of {1} to {2} is unfinished\nPass `--move {1}` or "
+                           "`--restore {1}` again.",
+                           copy.host, name, line.storage));
     }
   }
 
@@ -286,8 +287,8 @@ std::vector<std::string> users_of(const Draft& draft, const std::string& host, c
 }
 
 std::string describe_unused_copies(const Names& volumes) {
-  return fmt::format("keeps unused data; `herdc deploy --delete-old-copy {}` deletes it",
-                     fmt::join(volumes, ","));
+  return artifact::advice("keeps unused data; `herdc deploy --delete-old-copy {}` deletes it",
+                          fmt::join(volumes, ","));
 }
 
 void find_finished_moves(Draft& draft) {

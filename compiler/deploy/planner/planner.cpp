@@ -13,6 +13,7 @@
 #include "compiler/deploy/planner/migrations.h"
 #include "compiler/deploy/planner/moved_names.h"
 #include "compiler/deploy/planner/secret_users.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -354,8 +355,8 @@ void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
   const auto drained = draft.drained_hosts();
   if (std::ranges::all_of(service.hosts, [&](const auto& host) { return drained.contains(host); })) {
     draft.plan.refusals.push_back(
-        fmt::format("{} would run only on drained hosts; run `herdc undrain {}` first", service.name,
-                    service.hosts.front()));
+        artifact::advice("{} would run only on drained hosts; run `herdc undrain {}` first", service.name,
+                         service.hosts.front()));
   }
 }
 
@@ -373,7 +374,7 @@ void guard_excluded_jobs(Draft& draft) {
     const bool has_succeeded = line != nullptr && line->error.empty() && line->action != Report::Action::run;
     if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes)) {
       const auto& host = job->hosts.front();
-      const auto refusal = fmt::format(
+      const auto refusal = artifact::advice(
           "job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
           "`herdc deploy --only {0}` first",
           job->name, host);
@@ -390,8 +391,8 @@ void guard_lost_hosts(Draft& draft) {
     const auto was_there = [&](const std::string& volume) { return draft.moved[host].contains(volume); };
     if (std::ranges::none_of(scope.restored_volumes, was_there) && !excused.contains(host) &&
         !scope.cluster.is_retired(host)) {
-      const auto refusal =
-          fmt::format("{0} cannot be reached; list it in `retired`, or pass `--limit '!{0}'`", host);
+      const auto refusal = artifact::advice(
+          "{0} cannot be reached; list it in `retired`, or pass `--limit {1}`", host, "!" + host);
       draft.refuse(with_restore_offer(refusal, draft, host));
     }
   }
@@ -599,20 +600,21 @@ void Draft::guard_data(const std::string& host, Names volumes, const std::string
   if (remedy == Remedy::move && scope.absent.contains(host)) remedy = Remedy::restore;
   std::string advice;
   if (remedy == Remedy::move) {
-    advice = fmt::format("To take the data along, pass `--move {}`.\n", names);
+    advice = artifact::advice("To take the data along, pass `--move {}`.\n", names);
   }
   if (remedy == Remedy::move && !scope.hosts.contains(host)) {
-    advice +=
-        fmt::format("That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n", host, names);
+    advice += artifact::advice("That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n",
+                               host, names);
   } else if (remedy == Remedy::move && reports.contains(host) && !has_mount(reports.at(host), volumes)) {
     advice += fmt::format(
         "That needs a container that mounts it, so first deploy the previous source to {}.\n", host);
   } else if (remedy == Remedy::restore) {
-    advice = fmt::format("To use the latest backup, pass `--restore {}`.\n", names);
+    advice = artifact::advice("To use the latest backup, pass `--restore {}`.\n", names);
   }
-  refuse(fmt::format("{}\n{}{} the change, or put the data in place and pass `--allow-data-change {}`.{}",
-                     problem, advice, advice.empty() ? "Undo" : "Otherwise undo", names,
-                     host.empty() ? "" : describe_blocks(*this, host, volumes, remedy)));
+  refuse(
+      artifact::advice("{}\n{}{} the change, or put the data in place and pass `--allow-data-change {}`.{}",
+                       problem, advice, advice.empty() ? "Undo" : "Otherwise undo", names,
+                       host.empty() ? "" : describe_blocks(*this, host, volumes, remedy)));
 }
 
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record,
@@ -702,13 +704,8 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
       if (scope.hosts.contains(host) && !unfinished[name].contains(host)) updated.insert(host);
     }
     if (!updated.empty()) started.insert(name);
-    if (updated == hosts) {
-      completed.insert(name);
-      record.data.erase(name);
-    }
-    if (const auto* service = scope.cluster.find_service(name); service != nullptr && service->keeps_data) {
-      for (const auto& host : updated) record.data[name][host] = service->volumes;
-    }
+    if (updated == hosts) completed.insert(name);
+    record_locations(scope.cluster, name, updated, updated == hosts, record);
   }
 
   // A name that has left the source is kept until the others have caught up, because it may have been
@@ -726,6 +723,9 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
       });
     };
     return scope.prune && is_gone(entry.first) && std::ranges::any_of(scope.cluster.services, is_successor);
+  });
+  std::erase_if(record.placements, [&](const auto& entry) {
+    return is_gone(entry.first) && !record.data.contains(entry.first);
   });
   for (auto& version : record.versions) {
     std::erase_if(version.names, [&](const auto& name) { return completed.contains(name) || is_gone(name); });

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 
 #include "compiler/diff/preview.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/model/secrets_file.h"
+#include "compiler/model/validation/reported_name.h"
 #include "compiler/model/views.h"
 #include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/hash.h"
@@ -35,6 +38,42 @@ Names names_at(const json::Value& object, const std::string& key) {
 
 Array to_json(const Names& names) {
   return {names.begin(), names.end()};
+}
+
+using VolumesByService = std::map<std::string, Record::VolumesByHost>;
+
+Array to_json(const VolumesByService& locations) {
+  Array entries;
+  for (const auto& [service, by_host] : locations) {
+    for (const auto& [host, volumes] : by_host) {
+      entries.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
+    }
+  }
+  return entries;
+}
+
+VolumesByService locations_at(const json::Value& object, const std::string& key) {
+  VolumesByService locations;
+  for (const auto& entry : object.items_at(key)) {
+    locations[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
+  }
+  return locations;
+}
+
+bool has_valid_names(const Record& record) {
+  bool is_valid = true;
+  for (const auto* locations : {&record.data, &record.placements}) {
+    for (const auto& [service, by_host] : *locations) {
+      is_valid &= has_syntax(service, NameSyntax::name);
+      for (const auto& [host, volumes] : by_host) {
+        is_valid &= has_syntax(host, NameSyntax::name) && has_syntax(volumes, NameSyntax::volume);
+      }
+    }
+  }
+  for (const auto& [host, names] : record.secrets) {
+    is_valid &= has_syntax(host, NameSyntax::name) && has_syntax(names, NameSyntax::name);
+  }
+  return is_valid;
 }
 
 Object to_json(const Sources& sources) {
@@ -109,8 +148,8 @@ void add_findings(DiagnosticSink& sink, const pipeline::Compilation& compilation
     // The planner hands a port over, or refuses the deployment.
     if (found.code.number == catalog::port_still_in_use.code.number) continue;
     if (is_error(found.code.severity) && !found.subjects.empty()) {
-      found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}={}`", found.subjects.front(),
-                                  code_text(found.code)));
+      found.with_hint(artifact::advice("to deploy anyway, pass `--skip-check {}={}`", found.subjects.front(),
+                                       code_text(found.code)));
     }
     Finding finding{diagnostics::render_text(found, compilation.sources, target.style),
                     is_error(found.code.severity)};
@@ -276,23 +315,33 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
   return snapshot;
 }
 
+void record_locations(const Deployment& cluster, const std::string& name, const Names& hosts,
+                      bool is_complete, Record& record) {
+  if (is_complete) {
+    record.data.erase(name);
+    record.placements.erase(name);
+  }
+  const auto* service = cluster.find_service(name);
+  if (service == nullptr) return;
+  for (const auto& host : hosts) {
+    record.placements[name][host] = service->volumes;
+    if (service->keeps_data) record.data[name][host] = service->volumes;
+  }
+}
+
 std::string write_record(const Record& record) {
-  Array versions, data, secrets;
+  Array versions, secrets;
   for (const auto& version : record.versions) {
     auto object = to_json(version.sources);
     object["names"] = to_json(version.names);
     versions.push_back(std::move(object));
   }
-  for (const auto& [service, by_host] : record.data) {
-    for (const auto& [host, volumes] : by_host) {
-      data.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
-    }
-  }
   for (const auto& [host, names] : record.secrets) {
     secrets.push_back(Object{{"host", host}, {"names", to_json(names)}});
   }
   const auto body = json::write(Object{{"versions", std::move(versions)},
-                                       {"data", std::move(data)},
+                                       {"data", to_json(record.data)},
+                                       {"placements", to_json(record.placements)},
                                        {"secrets", std::move(secrets)},
                                        {"used_intent", to_json(record.used_intent)}});
   return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
@@ -311,20 +360,27 @@ Result<Record> parse_record(std::string_view text) {
   for (const auto& version : document->items_at("versions")) {
     record.versions.push_back({sources_from(version), names_at(version, "names")});
   }
-  for (const auto& entry : document->items_at("data")) {
-    record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
-  }
+  record.data = locations_at(*document, "data");
+  record.placements = document->member("placements") ? locations_at(*document, "placements") : record.data;
   for (const auto& entry : document->items_at("secrets")) {
     record.secrets[entry.text_at("host")] = names_at(entry, "names");
   }
   record.used_intent = names_at(*document, "used_intent");
+  if (!has_valid_names(record)) return Failure{"the deployment record has an invalid name"};
   return record;
 }
 
-Record merge_records(const std::vector<Record>& records) {
+Record merge_records(const std::map<std::string, Record>& records) {
   if (records.empty()) return {};
-  auto merged = std::ranges::max(records, {}, &Record::serial);
-  for (const auto& record : records) {
+  auto merged = std::ranges::max(records | std::views::values, {}, &Record::serial);
+  merged.placements.clear();
+  for (const auto& [keeper, record] : records) {
+    for (const auto& [service, by_host] : record.placements) {
+      for (const auto& [host, volumes] : by_host) {
+        if (host == keeper && records.size() > 1) continue;
+        merged.placements[service][host].insert(volumes.begin(), volumes.end());
+      }
+    }
     for (const auto& [host, names] : record.secrets) merged.secrets[host].insert(names.begin(), names.end());
     for (const auto& [service, by_host] : record.data) {
       for (const auto& [host, volumes] : by_host) {

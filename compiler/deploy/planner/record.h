@@ -98,18 +98,26 @@ struct Record {
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
   Names used_intent = {};  ///< identifies the statements that have had their effect; see intent.h
   std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
+  /// Where each service and job has been deployed, with its volumes. Only these hosts can be the source of a
+  /// move that the project does not declare.
+  std::map<std::string, VolumesByHost> placements = {};
 
   bool operator==(const Record&) const = default;
 };
 
+/// Records that `name` has been deployed to `hosts`. If `is_complete`, it has left all other hosts.
+void record_locations(const Deployment& cluster, const std::string& name, const Names& hosts,
+                      bool is_complete, Record& record);
+
 /// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
 std::string write_record(const Record& record);
 /// Parses the result of `write_record`, or "" as an empty record. The playbook writes the same format,
-/// without versions.
+/// without versions and placements; its `data` stands for the latter. Fails on an invalid name.
 Result<Record> parse_record(std::string_view text);
 /// Combines the records of several hosts: the latest one, with the data locations and the secrets of all. No
-/// host can then hide where another one keeps data, or what it has received itself.
-Record merge_records(const std::vector<Record>& records);
+/// host can then hide where another one keeps data, or what it has received itself. A placement counts only
+/// if another host's record has it, or if there is just one record. `records` is keyed by host.
+Record merge_records(const std::map<std::string, Record>& records);
 
 /// The compilation that is being deployed, and the settings for checking it.
 struct Target {

@@ -33,6 +33,7 @@ std::string accepted(std::string text) {
 struct MemberReader {
   const json::Value& object;
   std::size_t items = 0;
+  bool has_valid_names = true;
 
   void operator()(const char* key, bool& flag) const { flag = object.is_true_at(key); }
   void operator()(const char* key, std::string& text) const { text = accepted(object.text_at(key)); }
@@ -43,6 +44,12 @@ struct MemberReader {
     list = object.texts_at(key);
     for (auto& item : list) item = accepted(std::move(item));
     items += list.size();
+  }
+  template <class Value, NameSyntax syntax>
+  void operator()(const char* key, Reported<Value, syntax>& name) {
+    Value value;
+    (*this)(key, value);
+    has_valid_names &= name.parse(std::move(value));
   }
 };
 
@@ -156,6 +163,8 @@ void read_members(MemberReader& read, UsageReport& line) {
   read("subject", line.subject);
   read("used", line.used);
   read("limit", line.limit);
+  read("is_hidden", line.is_hidden);
+  read("is_open", line.is_open);
 }
 
 void read_members(MemberReader& read, MembersReport& line) {
@@ -207,18 +216,29 @@ ReportLine read_line(MemberReader& read) {
 struct LineKind {
   std::string_view name;
   ReportLine (*read)(MemberReader&);
+  NameSyntax resource = NameSyntax::name;
 };
 constexpr LineKind line_kinds[] = {
-    {"host", read_line<IdentityReport>},       {"lock", read_line<LockReport>},
-    {"files", read_line<FilesReport>},         {"os", read_line<OsReport>},
-    {"setup", read_line<SetupReport>},         {"service", read_line<ServiceReport>},
-    {"container", read_line<ContainerReport>}, {"check", read_line<CheckReport>},
-    {"usage", read_line<UsageReport>},         {"members", read_line<MembersReport>},
-    {"routes", read_line<RoutesReport>},       {"route_table", read_line<RouteTableReport>},
-    {"image", read_line<ImageReport>},         {"agent", read_line<AgentReport>},
-    {"launcher", read_line<LauncherReport>},   {"app", read_line<WorkloadReport>},
-    {"job", read_line<WorkloadReport>},        {"mount", read_line<MountReport>},
-    {"volume", read_line<VolumeReport>},       {"tunnel", read_line<TunnelReport>},
+    {"host", read_line<IdentityReport>},
+    {"lock", read_line<LockReport>},
+    {"files", read_line<FilesReport>},
+    {"os", read_line<OsReport>},
+    {"setup", read_line<SetupReport>},
+    {"service", read_line<ServiceReport>},
+    {"container", read_line<ContainerReport>},
+    {"check", read_line<CheckReport>},
+    {"usage", read_line<UsageReport>, NameSyntax::volume},
+    {"members", read_line<MembersReport>},
+    {"routes", read_line<RoutesReport>},
+    {"route_table", read_line<RouteTableReport>},
+    {"image", read_line<ImageReport>, NameSyntax::reference},
+    {"agent", read_line<AgentReport>},
+    {"launcher", read_line<LauncherReport>},
+    {"app", read_line<WorkloadReport>},
+    {"job", read_line<WorkloadReport>},
+    {"mount", read_line<MountReport>, NameSyntax::volume},
+    {"volume", read_line<VolumeReport>, NameSyntax::volume},
+    {"tunnel", read_line<TunnelReport>},
     {"adopted", read_line<AdoptedReport>},
 };
 
@@ -234,6 +254,7 @@ std::optional<ReportLine> parse_line(std::string_view text, std::size_t& items) 
 
   MemberReader reader{*object};
   auto line = kind->read(reader);
+  if (!reader.has_valid_names || !has_syntax(common_part(line).resource, kind->resource)) return std::nullopt;
   common_part(line).action = static_cast<Report::Action>(action - action_names.begin());
   items += reader.items;
   return line;

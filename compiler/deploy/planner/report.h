@@ -8,10 +8,12 @@
 #include <variant>
 #include <vector>
 
+#include "compiler/model/validation/reported_name.h"
 #include "compiler/support/base/result.h"
 
 /// The lines of a script's report, with one type for each kind. docs/reference/host-reports.md describes
-/// their members. Hosts are not trusted, so each string may contain anything.
+/// their members. Hosts are not trusted. Each name has a type of reported_name.h. A plain string may contain
+/// anything, so it may only be shown, compared, or passed on as one argument.
 namespace herdc::deploy {
 
 /// The exit statuses of the host script that are not plain failures.
@@ -34,7 +36,7 @@ struct Report {
   };
   using Strings = std::vector<std::string>;
 
-  std::string resource;
+  ReportedResource resource;
   Action action = Action::keep;
   Strings changes, notes;
   std::string health, waiting, error;
@@ -45,22 +47,26 @@ struct Report {
 
 /// The kind `host`.
 struct IdentityReport : Report {
-  std::string record, revision, architecture, machine;
-  Strings addresses, admits;
+  std::string record, machine;
+  ReportedName revision, architecture;
+  ReportedNames addresses, admits;
   bool is_drained = false, is_new = false, claimable = false;
 };
 
 struct LockReport : Report {
-  std::string token, user, machine, pid, since;
+  ReportedName token;
+  std::string user, machine, pid, since;
 };
 
 struct FilesReport : Report {
-  Strings linked, drained;
+  ReportedNames linked;
+  ReportedReferences drained;
   bool is_drained = false;
 };
 
 struct OsReport : Report {
-  std::string summary, image;
+  std::string summary;
+  ReportedReference image;
   Strings drift;
 };
 
@@ -73,21 +79,26 @@ struct TunnelReport : Report {
   std::string stage, key;
   std::int64_t port = 0;
   std::int64_t generation = 0;  ///< 0 while the host has not started to use its newest key
-  Strings peers, silent;
+  ReportedNames peers, silent;
 
   bool is_enforced() const { return stage == "enforced"; }
 };
 
 struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
-  std::string image, restart_count;
+  ReportedReference image;
+  std::string restart_count;
   std::string last_run, last_success, next_run;
-  Strings abandons, emptied, endpoints, blockers, missing_images;
+  ReportedVolumes abandons, emptied;
+  ReportedReferences endpoints, missing_images;
+  Strings blockers;
 };
 
 struct ContainerReport : Report {
-  std::string service, image, last_success;
-  Strings volumes;
+  ReportedName service;
+  ReportedReference image;
+  std::string last_success;
+  ReportedVolumes volumes;
   bool is_kept_stopped = false;
 };
 
@@ -96,14 +107,16 @@ struct AdoptedReport : Report {};
 
 /// A volume of a container. `resource` is its name.
 struct MountReport : Report {
-  std::string service, target, storage;
+  ReportedName service;
+  ReportedVolume target, storage;
   bool is_writable = false;
 };
 
 /// The state of a volume whose data is moving or has moved. `resource` is its name.
 struct VolumeReport : Report {
-  std::string state, service, storage, peer_storage;
-  Strings peers;
+  ReportedName state, service;
+  ReportedVolume storage, peer_storage;
+  ReportedNames peers;
 };
 
 /// The result of a check of an outcome. `resource` is the service, or empty for the host itself.
@@ -117,14 +130,16 @@ struct CheckReport : Report {
 struct UsageReport : Report {
   std::string name, subject;
   std::int64_t used = 0, limit = 0;  ///< in bytes or thousandths of a CPU; 0 means no limit
+  bool is_hidden = false;            ///< a directory above the volume keeps other users out
+  bool is_open = false;              ///< the mode of the volume itself does not
 };
 
 struct MembersReport : Report {
-  Strings joining, leaving;
+  ReportedReferences joining, leaving;
 };
 
 struct RoutesReport : Report {
-  Strings drained;
+  ReportedNames drained;
 };
 
 struct RouteTableReport : Report {
@@ -136,7 +151,8 @@ struct ImageReport : Report {
 };
 
 struct AgentReport : Report {
-  Strings removals, restarts;
+  Strings removals;
+  ReportedNames restarts;
 };
 
 struct LauncherReport : Report {};
@@ -144,10 +160,12 @@ struct LauncherReport : Report {};
 /// The kinds `app` and `job`.
 struct WorkloadReport : Report {
   bool is_job = false, has_data = false;
-  std::string scheduler, id, summary;
+  ReportedName scheduler;
+  ReportedReference id;
+  std::string summary;
   std::string last_run, next_run;
   Strings hosts, drift;
-  Strings changed_secrets;  ///< those of which the scheduler stores another value
+  ReportedNames changed_secrets;  ///< those of which the scheduler stores another value
 
   /// Returns the number of an app's tasks on an agent. A scheduler may know it by another name.
   std::size_t tasks_on(const std::string& name, const std::string& address) const;
@@ -209,8 +227,9 @@ using HostReports = std::map<std::string, HostReport>;
 /// Returns the name of an action, such as "update in place".
 std::string_view to_text(Report::Action action);
 
-/// Parses JSON lines. Fails on anything that it cannot interpret, so that no change is overlooked, and on
-/// more than 100,000 lines and list items. Shortens each string to 8 KiB, and replaces its NUL bytes.
+/// Parses JSON lines. Fails on anything that it cannot interpret, so that no change is overlooked, on an
+/// invalid name, and on more than 100,000 lines and list items. Shortens each string to 8 KiB, and replaces
+/// its NUL bytes.
 Result<HostReport> parse_report(std::string_view text);
 
 }  // namespace herdc::deploy

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
@@ -239,7 +240,7 @@ std::string offer_restore(const Deployment& cluster, const std::string& host) {
     if (names_host && restorable.contains(relocation.volume)) volumes.insert(relocation.volume);
   }
   // Once the source has another host for a service, only the deployment record knows where its data was.
-  return fmt::format(
+  return artifact::advice(
       "If {} is lost, give its services another host, and pass `--restore {}`; see "
       "docs/how-to/dead-server.md.",
       host, volumes.empty() ? "VOLUME" : fmt::format("{}", fmt::join(volumes, ",")));

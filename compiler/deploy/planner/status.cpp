@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/route_names.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -217,7 +218,9 @@ class StatusTable {
     }
     auto& row = add("(os)", line);
     row.is_healthy = true;
-    if (line->image != os.id) row.drift.push_back("outdated; run `herdc reinstall " + host_ + "`");
+    if (line->image != os.id) {
+      row.drift.push_back(artifact::advice("outdated; run `herdc reinstall {}`", host_));
+    }
   }
 
   void add_workloads(const Deployment::Launcher& launcher) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/frontend/eval/expressions.h"
 #include "compiler/frontend/eval/instantiate.h"
 #include "compiler/frontend/eval/names.h"
@@ -40,11 +41,12 @@ void check_package_digests(const Program& program, const Lock& lock, DiagnosticS
     sink.report(catalog::changed_package, package.use, root)
         .with_label(fmt::format("its digest is {}, but herd.lock has {}", package.digest.substr(0, 19),
                                 locked->second.substr(0, 19)))
-        .with_hint(fmt::format("{} with `herdc lock --refresh {}`",
-                               program.git_packages.contains(root)
-                                   ? "a git package must be changed in its repository; discard these changes"
-                                   : "review the changes, then accept them",
-                               root));
+        .with_hint(
+            artifact::advice("{} with `herdc lock --refresh {}`",
+                             program.git_packages.contains(root)
+                                 ? "a git package must be changed in its repository; discard these changes"
+                                 : "review the changes, then accept them",
+                             root));
   }
 }
 

@@ -40,8 +40,22 @@ advice() {
   fi
 }
 
+# quoted WORD...: prints the words of a command that a message recommends. The reader pastes it into a shell, and a word
+# may come from an image, a container or a scheduler.
+quoted() {
+  local word
+  local -a words=()
+  for word in "$@"; do
+    if [[ ! $word =~ ^[[:alnum:]_./:@%+=,-]+$ ]]; then
+      word=${word@Q}
+    fi
+    words+=("$word")
+  done
+  printf %s "${words[*]}"
+}
+
 # service_option SERVICE OPTION: prints how the reader passes an option to the script of a service.
-service_option() { advice "$2" "--service-option $1=$2"; }
+service_option() { advice "$(quoted "$2")" "$(quoted --service-option "$1=$2")"; }
 
 # print_line WORD...: prints one line, with non-printable characters replaced by `?`.
 print_line() {

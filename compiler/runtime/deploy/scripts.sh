@@ -236,7 +236,7 @@ pull_once_each() {
 run_deployed_job() {
   local name=$1 deployed=${path_of[deployed]/<service>/$1}
   (cd "$deployed" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
-    die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $name\` first"
+    die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $(quoted "$name")\` first"
   capture as_log "$deployed/core/$name.sh" --run "${@:2}"
 }
 

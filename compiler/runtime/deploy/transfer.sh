@@ -3,7 +3,8 @@
 #
 # herdc runs send_volume on one host and receive_volume on the other, and connects their standard streams. So the data
 # travels through its two SSH connections, and neither host can log in to the other, or choose the other's arguments.
-import common/apt common/capture common/messages common/paths common/report
+# Both run in a jail, because the other one may be hostile.
+import common/apt common/capture common/messages common/report
 import host/contents host/space host/storage host/volume_states
 
 readonly spare_percent=10 # for the data that is written meanwhile, and for rsync's temporary file
@@ -22,25 +23,68 @@ require_rsync() {
 # print_size DIRECTORY: prints the bytes that it occupies. du fails if a file vanishes, but still prints the sum.
 print_size() { { du --summarize --block-size=1 -- "$1" 2>/dev/null || true; } | cut -f 1; }
 
-# offer_volume STORAGE: prepares for send_volume, and reports the size.
+# is_hidden DIRECTORY: tests whether a directory above this canonical one denies the search to other users.
+is_hidden() {
+  local directory=$1
+  while directory=${directory%/*} && [[ -n $directory ]]; do
+    if (((8#$(stat --format %a -- "$directory") & 8#001) == 0)); then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# is_open DIRECTORY: tests whether its mode admits anyone but its owner and the group root.
+is_open() {
+  local mode group
+  read -r mode group < <(stat --format '%a %g' -- "$1")
+  ((8#$mode & (group == 0 ? 8#007 : 8#077)))
+}
+
+# require_visible_attributes STORAGE DIRECTORY: exits if the copy would silently lack an extended attribute.
+require_visible_attributes() {
+  local file
+  file=$({ find "$2" -print0 2>/dev/null || true; } | perl -e "${runtime_files['deploy/find_trusted_attribute.pl']}") ||
+    die "$could_not_run" "cannot list the extended attributes in $1"
+  [[ -z $file ]] ||
+    die "$could_not_run" "$file has an extended attribute trusted.*, which a move cannot copy; put the data of $1 in" \
+      "place yourself, and use --allow-data-change for it"
+}
+
+# offer_volume STORAGE: prepares for send_volume, and reports the size and what keeps other users out.
 offer_volume() {
+  local directory
   directory_of "$1"
-  report_string used "$(print_size "$REPLY")"
+  directory=$REPLY
+  report_string used "$(print_size "$directory")"
+  if is_hidden "$directory"; then
+    report_flag is_hidden
+  fi
+  if is_open "$directory"; then
+    report_flag is_open
+  fi
   if was_emptied "$1"; then
     die "$could_not_run" "$1 has lost nearly all of its files; restore the volume or leave it behind instead of" \
       "moving it, or first accept the loss with --init-volume"
   fi
+  require_visible_attributes "$1" "$directory"
   require_rsync
   report_string name size
   print_report usage "$1"
 }
 
-# expect_volume STORAGE BYTES: prepares for receive_volume. Exits unless the disk has room for a copy of that size.
+# expect_volume STORAGE BYTES [--hidden]: prepares for receive_volume. Exits unless the disk has room for a copy of that
+# size. With the option, only a directory above the old copy keeps other users out, so the new one needs that too.
 expect_volume() {
   local storage=$1 size=$2 directory missing
   [[ $size =~ ^[1-9][0-9]{0,15}$|^0$ ]] || die "$could_not_run" "expected a number of bytes"
   directory_of "$storage"
   directory=$REPLY
+  if [[ ${3-} == --hidden ]] && ! is_hidden "$directory"; then
+    die "$could_not_run" "other users of this host could reach the data in $storage, whose old copy is in a private" \
+      "directory; no data was copied. Choose a path below a directory that is private or does not exist yet, or" \
+      "close the top directory of the old copy with \`chmod go=\`"
+  fi
   measure_space "$directory" || die "$could_not_run" "cannot measure the free space in $directory"
   missing=$((size + size * spare_percent / 100 - $(print_size "$directory") - (space[max_bytes] - space[bytes])))
   ((missing <= 0)) ||
@@ -50,12 +94,8 @@ expect_volume() {
 
 # send_volume STORAGE: serves it for reading, on the standard input and output.
 send_volume() {
-  local config=${path_of[rsync_config]}
   directory_of "$1"
-  # rsyncd.conf has no quotes, but it expands variables.
-  printf '%s\n' 'reverse lookup = no' '[volume]' 'path = %HERD_VOLUME%' 'read only = yes' 'use chroot = yes' \
-    'uid = 0' 'gid = 0' 'numeric ids = yes' 'munge symlinks = no' >"$config"
-  HERD_VOLUME=$REPLY rsync --server --daemon --config="$config" . >&"$report_fd"
+  run_in_jail send "$REPLY" >&"$report_fd"
 }
 
 # receive_volume first|last|repair|verify STORAGE: makes an incoming volume equal to the one that send_volume serves.
@@ -108,10 +148,13 @@ compare_files() {
 # would skip a file that has changed within a second of its last copy. Without --compress, it would send holes as zeros.
 # --checksum needs unlimited time, because the sender is silent while it reads.
 run_receiver() {
-  # shellcheck disable=SC2261 # descriptor 4 is that of the reports, whose own number is then closed
-  unshare --mount --net --pid --ipc --fork --kill-child \
-    bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" deploy/transfer_jail.sh \
-    "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
+  run_in_jail receive "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
     --modify-window=-1 --compress --compress-level=1 --exclude='/.herd-volume*' --exclude=/lost+found \
-    "${@:2}" 3<&0 4>&"$report_fd" </dev/null 9>&- {report_fd}>&-
+    "${@:2}" 3<&0 4>&"$report_fd" </dev/null
+}
+
+# run_in_jail send|receive DIRECTORY [OPTION...]: passes on neither the lock nor the descriptor of the reports.
+run_in_jail() {
+  unshare --mount --net --pid --ipc --fork --kill-child \
+    bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" deploy/transfer_jail.sh "$@" 9>&- {report_fd}>&-
 }

@@ -18,9 +18,12 @@ is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; 
 
 # destroy_options ID...: prints the options that delete instances.
 destroy_options() {
-  local option
-  option=$(launch_option --destroy=)
-  printf '%s' "\`${*/#/$option}\`"
+  local app_id
+  local -a words=()
+  for app_id in "$@"; do
+    words+=("$(launch_option "--destroy=$app_id")")
+  done
+  printf '%s' "\`${words[*]}\`"
 }
 
 forget_instances() {

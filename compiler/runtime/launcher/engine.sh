@@ -50,7 +50,7 @@ describe_engine() {
 set_server() { server=$1; }
 
 # launch_option OPTION: prints how the reader passes an option to this launcher.
-launch_option() { advice "$1" "--launch-option $engine_name=$1"; }
+launch_option() { advice "$(quoted "$1")" "$(quoted --launch-option "$engine_name=$1")"; }
 
 # provide_hooks FUNCTION...
 provide_hooks() {

@@ -48,7 +48,8 @@ credential() {
     fi
   done
   abort "$could_not_run" "cannot read the secret $secret;" \
-    "$(advice "run this script as root on a host of $service, or see --help" "run \`herdc deploy --only $service\`")"
+    "$(advice "run this script as root on a host of $service, or see --help" \
+      "run \`herdc deploy --only $(quoted "$service")\`")"
 }
 
 # use_credentials OPTION SECRET [SERVICE]: logs in with the user:password in the file that an option of this script

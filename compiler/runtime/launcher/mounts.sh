@@ -7,8 +7,8 @@
 #   PATH     The path in the container
 #   MODE     rw or ro
 #   PIN      The host name or the pattern to which the app is constrained, if any
-import common/lists launcher/current launcher/data launcher/engine launcher/options launcher/process launcher/state
-import launcher/tables
+import common/lists common/messages launcher/current launcher/data launcher/engine launcher/options launcher/process
+import launcher/state launcher/tables
 
 # Copies the mounts whose data the source does not leave behind.
 select_needed_data() {
@@ -95,7 +95,7 @@ guard_mounts() {
     problem+="${problem:+$'\n'}it would run without its data in $path, which remains in $storage${pin:+ on $pin}."
     problem+=" If you copy the data yourself, or it is not needed, add"
     problem+=" \`previous { at = [\"$scheduler:$storage\"], data = \"leave\" }\` to a volume,"
-    problem+=" or use --allow-data-change=$REPLY."
+    problem+=" or use $(quoted "--allow-data-change=$REPLY")."
   done <"$work/needed"
   [[ -n $problem ]] || return 0
   refuse_launch "$problem"

@@ -41,7 +41,7 @@ check_owner() {
     if [[ -z $owner && $marker == "$cluster" ]]; then
       problem+=', but its environment is not recorded'
     fi
-    problem+="; use $(launch_option "--take-over=$(printf %q "$present_owner")") to claim it"
+    problem+="; use $(launch_option "--take-over=$present_owner") to claim it"
     mark_claimable
   fi
   set_error "$problem"

@@ -37,7 +37,7 @@ read_excluded_hosts() {
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
   local proxy=$1 table=$2 backend targets route
-  local hint="to reload anyway, pass --skip-route-check=$proxy"
+  local hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
   while read -r backend targets; do
     if [[ -z $(print_listening "$targets") ]]; then
       route=$(describe_route "$proxy/$backend")

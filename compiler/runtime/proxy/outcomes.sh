@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The checks of the servers and the certificates of the proxies on this host. Only failures are reported, because a
 # proxy may have thousands of servers.
-import common/capture common/outcomes common/paths common/untrusted common/waiting docker/answers
+import common/capture common/messages common/outcomes common/paths common/untrusted common/waiting docker/answers
 import proxy/health proxy/routes
 
 readonly max_recheck_seconds=10
@@ -64,7 +64,10 @@ check_certificates() {
       done < <(printf %s "$captured_log")
       ;;
     126 | 127) ;; # the image lacks the command
-    *) report_check "$proxy" certificate '' "its certificates cannot be examined; see \`herdc logs $proxy\`" ;;
+    *)
+      report_check "$proxy" certificate '' \
+        "its certificates cannot be examined; see \`herdc logs $(quoted "$proxy")\`"
+      ;;
   esac
 }
 

@@ -21,7 +21,7 @@ require_adoptable() {
   fi
   [[ -n $id ]] ||
     die "$could_not_run" "there is no container $service to adopt; nothing was changed." \
-      "If it has another name, run \`docker rename NAME $service\` first"
+      "If it has another name, run \`docker rename NAME $(quoted "$service")\` first"
   if is_managed "$id"; then
     return 0
   fi
@@ -108,6 +108,6 @@ require_no_changed_files() {
     die "$could_not_run" "cannot list the changed files of container $name"
   [[ -z $changed ]] ||
     die "$could_not_run" "container $name has changed files outside its mounts:" \
-      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $name\`); nothing was changed." \
-      "Put them in a volume or in the image, or use --discard-changes=$name"
+      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $(quoted "$name")\`);" \
+      "nothing was changed. Put them in a volume or in the image, or use $(quoted "--discard-changes=$name")"
 }

@@ -55,8 +55,9 @@ check_volume_contents() {
 describe_loss() {
   local name=$1 storage=$2
   echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
-    "\`herdc deploy --restore $name\`, or accept that with" \
-    "\`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set \`transient = true\`"
+    "\`herdc deploy --restore $(quoted "$name")\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')$(quoted "--init-volume=$host:$name")\`." \
+    "For a cache or a spool, set \`transient = true\`"
 }
 
 # has_lost_every_file INDEX
@@ -73,8 +74,8 @@ require_filled_volumes() {
     storage=${volume_storage[i]}
     if has_lost_every_file "$i" && ! is_given_up "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
-        "\`herdc deploy --restore ${volume[$i.name]}\`, or use $(init_option "$storage") to start $service with an" \
-        "empty volume"
+        "\`herdc deploy --restore $(quoted "${volume[$i.name]}")\`, or use $(init_option "$storage")" \
+        "to start $service with an empty volume"
     fi
   done
 }

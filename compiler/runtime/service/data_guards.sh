@@ -22,7 +22,7 @@ require_kept_data() {
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
-      "Take it along with \`herdc deploy --move\`, or use ${abandoned[*]/#/--allow-data-change=}"
+      "Take it along with \`herdc deploy --move\`, or use $(quoted "${abandoned[@]/#/--allow-data-change=}")"
   fi
   require_filled_volumes
 }
@@ -206,8 +206,9 @@ require_unshared_mount() {
     fi
     if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
       die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
-        "$ours; nothing was changed. Stop that container, or replace it: run \`docker rename $name $service\` and" \
-        "use $(adopt_option). If both may write there, set \`shared = true\` in the volume"
+        "$ours; nothing was changed. Stop that container, or replace it: run" \
+        "\`docker rename $(quoted "$name" "$service")\` and use $(adopt_option)." \
+        "If both may write there, set \`shared = true\` in the volume"
     fi
   done
 }
@@ -319,7 +320,7 @@ is_installed_config() {
 die_of_init_change() {
   local step="make it with the program's own tools"
   if [[ $1 == *PASSWORD* && -n $password_change ]]; then
-    step="run \`herdc exec $service -- $password_change\`"
+    step="run \`herdc exec $(quoted "$service") -- $password_change\`"
   fi
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
@@ -327,7 +328,8 @@ die_of_init_change() {
 }
 
 name_init_option() {
-  echo "\`herdc deploy --skip-check $service=HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+  advice ' (--allow-init-change for this script)' ''
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
@@ -340,7 +342,7 @@ require_same_external_init_env() {
     if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
       die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
         "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
-        "destination. If the data does accept it, use \`herdc deploy --skip-check $service=HERD7053\`"
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
     fi
   done
 }

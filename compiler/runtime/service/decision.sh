@@ -32,7 +32,7 @@ decide() {
 
   require_managed "$service"
   [[ ${container[$id.state]} != paused ]] ||
-    die "$could_not_run" "container $service is paused; run \`docker unpause $service\` first"
+    die "$could_not_run" "container $service is paused; run \`docker unpause $(quoted "$service")\` first"
   compare_setting name "${renamed:-$service}" "$service"
   if ! needs_no_replacement "$id"; then
     action=replace

@@ -144,7 +144,7 @@ may_join() {
   ((status != 0)) || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use --skip-gate=$service to start it anyway"
+  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
   report_waiting "$reason"
   return "$waiting"
 }
@@ -176,7 +176,7 @@ take_rolling_lock() {
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
   log_error "the running container was not changed; try again later," \
-    "or use --skip-gate=$service if the other members are permanently lost"
+    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
   return "$waiting"
 }
 
@@ -225,7 +225,7 @@ may_leave() {
   local id=$1 name=$2 reason status=0
   local container_name=${container[$id.name]}
   if [[ ${container[$id.state]} == paused ]]; then
-    log_error "container $container_name is paused; run \`docker unpause $container_name\` first"
+    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
     return "$could_not_run"
   fi
   has_gate || return 0
@@ -233,7 +233,7 @@ may_leave() {
   ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use --skip-gate=$name to remove it anyway"
+  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
 }

@@ -26,6 +26,7 @@ receive_volume_here() {
   require_vacant "$storage"
   set_volume_state "$storage" incoming "$name" "$service"
   save_volume_states
+  create_private_parents
   create_volumes
   if [[ $name == "$target" ]] && ! inspect_volumes "$storage"; then
     docker_quiet volume create "$storage" || die "$failed" "failed to create a Docker volume for $target"
@@ -38,6 +39,15 @@ receive_volume_here() {
   print_report volume "$name"
 }
 
+# Keeps other users as far from the volumes of --hide as they were from their old copies.
+create_private_parents() {
+  local path
+  for path in "${hidden_storage[@]}"; do
+    [[ -n ${writable_volumes[$path]-} ]] || continue # another service creates it
+    (umask 077 && mkdir -p -- "${path%/*}/") || die "$failed" "failed to create the directory above $path"
+  done
+}
+
 # name_anonymous_volume TARGET: returns in REPLY the recorded name of the service's volume there, or records a new one.
 name_anonymous_volume() {
   local target=$1 name
@@ -45,7 +55,7 @@ name_anonymous_volume() {
   # The old host has named the path. It must not be able to replace a program in the container.
   [[ ${image_details[$image_id.volumes]-} =~ (^|$'\n')"$target"/?$'\n' ]] ||
     die "$could_not_run" "the image of $service has no volume at $target; mount one there, or pass" \
-      "--allow-data-change=$target to leave that data behind"
+      "$(quoted "--allow-data-change=$target") to leave that data behind"
   read_anonymous_record names
   name=${names[$target]-}
   if [[ -z $name ]]; then

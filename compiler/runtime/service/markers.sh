@@ -53,7 +53,7 @@ require_valid_marker() {
   fi
   if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
-      "$marked_deployment; nothing was changed. To hand it over to $service, use --allow-data-change=$name"
+      "$marked_deployment; nothing was changed. To hand it over to $service, use $(quoted "--allow-data-change=$name")"
   elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
       "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \

@@ -61,7 +61,7 @@ require_running_member() {
   require_managed "$service"
   is_running "$REPLY" ||
     die "$could_not_run" "$service is not running on this host ($(describe_state "$REPLY"));" \
-      "$(advice 'run this script on a healthy member' "see \`herdc logs $service\`")"
+      "$(advice 'run this script on a healthy member' "see \`herdc logs $(quoted "$service")\`")"
 }
 
 # Implements --dry-run with --json. A change that has to wait is part of the report, and no failure.

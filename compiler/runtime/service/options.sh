@@ -13,6 +13,7 @@
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
 #   --test               Start the service as SERVICE.surge, where no client can reach it.
 #   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
 #   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
@@ -49,6 +50,7 @@ empty_volumes=()        # from --init-volume
 skipped_gates=()        # from --skip-gate
 left_storage=()         # from --abandon
 restored_storage=()     # from --restoring
+hidden_storage=()       # from --hide
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
 further_args=()         # the words after `--`
@@ -116,6 +118,7 @@ parse_option() {
     --claim) options[claim]=yes ;;
     --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
+    --hide=/*) hidden_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
@@ -158,7 +161,7 @@ name_storage() {
 }
 
 # init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
-init_option() { printf -- '--init-volume=%q' "$host:${storage_names[$1]-$1}"; }
+init_option() { quoted "--init-volume=$host:${storage_names[$1]-$1}"; }
 
 # is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
 is_given_up() {

@@ -86,7 +86,7 @@ describe_service() {
     require_safe_start
   elif is_kept_stopped; then
     forget_changes
-    add_change "stopped on request; \`herdc start $service\` starts it"
+    add_change "stopped on request; \`herdc start $(quoted "$service")\` starts it"
   fi
 
   if exists "$service"; then

@@ -26,13 +26,15 @@ keep_stopped() {
 
 # Exits if the service must stay stopped. At boot, that is no failure.
 refuse_if_kept_stopped() {
+  local word
   [[ -z ${options[start]} ]] && is_kept_stopped || return 0
   if [[ -n ${HERD_BOOT-} ]]; then
     log "skipped, because it was stopped on request"
     exit "$converged"
   fi
+  word=$(quoted "$service")
   die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
-    "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
+    "run \`herdc start $word\` or \`herdc deploy --start $word\`, or deploy other services with --only")"
 }
 
 forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }

@@ -278,7 +278,7 @@ check_named_volume() {
   if [[ ${docker_volume[$name.driver]%:latest} != "${driver%:latest}" ]] ||
     [[ -n $wanted_options && ${docker_volume[$name.options]} != "$wanted_options" ]]; then
     die "$could_not_run" "the Docker volume $name exists with another driver or other options" \
-      "(see \`docker volume inspect $name\`); nothing was changed." \
+      "(see \`docker volume inspect $(quoted "$name")\`); nothing was changed." \
       "Restore them in the source, or give the volume another name"
   fi
   if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} ]]; then

@@ -11,6 +11,7 @@
 
 #include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/formats/oci/history.h"
+#include "compiler/model/validation/reported_name.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -117,6 +118,14 @@ struct Census {
   std::map<std::string, Value> networks;
 };
 
+/// Tests the names that Docker itself restricts. Labels and paths can be any string.
+bool has_valid_names(const Container& container) {
+  std::vector names = {container.name()};
+  for (const auto& mount : container.inspection.items_at("Mounts")) names.push_back(mount.text_at("Name"));
+  return has_syntax(names, NameSyntax::name) &&
+         has_syntax(at(container.inspection, "Config").text_at("Image"), NameSyntax::reference);
+}
+
 Result<Census> parse_census(const std::string& output) {
   Census census;
   for (const auto& line : split(output, "\n")) {
@@ -128,6 +137,9 @@ Result<Census> parse_census(const std::string& output) {
     if (tag == "container") census.containers.push_back({*value});
     if (census.containers.empty()) continue;
     auto& container = census.containers.back();
+    if (tag == "container" && !has_valid_names(container)) {
+      return Failure{"a container, its image or one of its volumes has an invalid name"};
+    }
     if (tag == "image") container.image = *value;
     if (tag == "history") container.history.push_back(*value);
     if (tag == "diff" && text.size() > 2) container.changes.push_back(text.substr(2));

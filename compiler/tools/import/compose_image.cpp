@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/compose_converter.h"
@@ -79,7 +80,7 @@ Name declare_build_secret(ComposeContext& context, const Input& secret, const st
   }
   if (block.secret_value.empty()) {
     context.draft.lose(
-        use, fmt::format("the value was not read; pass it to `herdc secret set {}`", block.name.text()));
+        use, artifact::advice("the value was not read; pass it to `herdc secret set {}`", block.name.text()));
   }
   return block.name;
 }

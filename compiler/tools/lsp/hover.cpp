@@ -12,6 +12,8 @@
 namespace herdc::lsp {
 namespace {
 
+using artifact::Markdown;
+
 constexpr std::size_t max_shown_values = 8, max_shown_instances = 3;
 
 /// What one environment knows about the position.
@@ -134,13 +136,6 @@ Description describe(const Index& index, Span point) {
   return result;
 }
 
-/// Returns a code block whose fence is longer than any that `text` can contain at the start of a line.
-std::string code_block(std::string_view language, const std::string& text) {
-  std::string fence = "```";
-  while (text.find(fence) != std::string::npos) fence += '`';
-  return fmt::format("{0}{1}\n{2}{0}\n", fence, language, text);
-}
-
 }  // namespace
 
 std::optional<Hover> hover(const std::deque<Index>& indexes, const std::string& path, std::uint32_t offset) {
@@ -154,8 +149,8 @@ std::optional<Hover> hover(const std::deque<Index>& indexes, const std::string& 
     if (!result) result = {location_of(index.sources(), description.span).range, ""};
     if (const auto& symbol = description.symbol; symbol && result->markdown.empty()) {
       result->markdown =
-          code_block("herd", symbol->name + (symbol->detail.empty() ? "" : " : " + symbol->detail) + "\n") +
-          (symbol->doc.empty() ? "" : "\n" + symbol->doc + "\n");
+          Markdown::code_block("herd", symbol->name + (symbol->detail.empty() ? "" : " : " + symbol->detail));
+      if (!symbol->doc.empty()) result->markdown += "\n" + Markdown::text(symbol->doc) + "\n";
     }
     if (description.values.empty()) continue;
     auto same = std::ranges::find(values, description.values, &decltype(values)::value_type::first);
@@ -164,9 +159,9 @@ std::optional<Hover> hover(const std::deque<Index>& indexes, const std::string& 
   }
   for (const auto& [text, environments] : values) {
     if (environments.size() < indexes.size()) {
-      result->markdown += fmt::format("\nIn {}:\n", enumerate(environments));
+      result->markdown += "\nIn " + Markdown::text(enumerate(environments)) + ":\n";
     }
-    result->markdown += "\n" + code_block("text", text);
+    result->markdown += "\n" + Markdown::code_block("text", text);
   }
   return result;
 }

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "compiler/formats/artifact/markdown.h"
 #include "compiler/tools/lsp/index.h"
 #include "compiler/tools/lsp/protocol.h"
 
@@ -9,7 +10,7 @@ namespace herdc::lsp {
 
 struct Hover {
   Range range;
-  std::string markdown;
+  artifact::Markdown markdown;
 };
 
 /// Describes the key, the name or the expression at byte `offset` of the file `path`: its documentation, its

@@ -231,9 +231,7 @@ Symbol Index::declared_at(Span span) const {
   } else if (entry != nullptr && entry->package != nullptr) {
     symbol.kind = Symbol::Kind::module;
   }
-  // The editor renders the comment as Markdown, and would load an image from any server.
-  const auto comment = tools::comment_above(sources()[span.file].text, span.begin);
-  symbol.doc = replace_all(comment, "![", "!\\[");
+  symbol.doc = tools::comment_above(sources()[span.file].text, span.begin);
   return symbol;
 }
 

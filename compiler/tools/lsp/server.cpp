@@ -54,8 +54,8 @@ constexpr const char* capabilities = R"json({
   "signatureHelpProvider": {"triggerCharacters": ["(", ","]}
 })json";
 
-Json markdown(const std::string& text) {
-  return {{"kind", "markdown"}, {"value", text}};
+Json markdown(const artifact::Markdown& content) {
+  return {{"kind", "markdown"}, {"value", content.source()}};
 }
 
 Json to_json(const std::vector<Heading>& headings) {
@@ -364,7 +364,7 @@ class Server {
                    {"insertTextFormat", is_snippet ? 2 : 1},
                    {"textEdit", {{"range", range}, {"newText", is_snippet ? snippet : symbol.name}}}};
       if (!symbol.detail.empty()) item["detail"] = symbol.detail;
-      if (!symbol.doc.empty()) item["documentation"] = markdown(symbol.doc);
+      if (!symbol.doc.empty()) item["documentation"] = markdown(artifact::Markdown::text(symbol.doc));
       items.push_back(std::move(item));
     }
     return items;
@@ -381,7 +381,7 @@ class Server {
       at += name.size() + 2;
     }
     const Json signature = {{"label", fmt::format("{}({})", call->function.name, call->function.parameters)},
-                            {"documentation", markdown(std::string(call->function.doc))},
+                            {"documentation", markdown(artifact::Markdown::text(call->function.doc))},
                             {"parameters", parameters}};
     return {{"signatures", Json::array({signature})},
             {"activeSignature", 0},

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::pin {
@@ -88,7 +89,7 @@ std::optional<oci::Image> BuildReader::read(const tools::ExpectedBuild& expected
   for (auto& line : split(join(reasons, "\n"), "\n")) diagnostic.with_note({}, std::move(line));
   diagnostic.with_hint("run this command on the build host, or set DOCKER_HOST to its engine")
       .with_hint("or run images/build.sh with --push or --bundle, and copy built.json and the bundles again")
-      .with_hint(fmt::format("if the build is lost, run `herdc lock --refresh {}`", expected.name));
+      .with_hint(artifact::advice("if the build is lost, run `herdc lock --refresh {}`", expected.name));
   return std::nullopt;
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "compiler/backend/api/build_secrets.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/images/source_context.h"
 #include "compiler/output/paths.h"
 #include "compiler/tools/audit/passed_audits.h"
@@ -64,7 +65,7 @@ class BuildImporter {
     if (known->id != built.id) {
       sink_.report(catalog::built_twice, place_, image, shortened(known->id), shortened(built.id), path_)
           .with_hint("to keep the image in herd.lock, run `herdc build --images`")
-          .with_hint(fmt::format("to roll out a new image, run `herdc lock --refresh {}` first", image));
+          .with_hint(artifact::advice("to roll out a new image, run `herdc lock --refresh {}` first", image));
     }
     if (built.digest.empty()) built.digest = known->digest;
     return built;

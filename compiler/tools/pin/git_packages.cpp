@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/frontend/load/packages.h"
 #include "compiler/frontend/load/paths.h"
@@ -50,8 +51,8 @@ Result<std::string> fetch_package(const sema::GitPackage& wanted, const std::str
   const auto commit = platform::fetch_tag(wanted.url, wanted.tag, clone, environment);
   if (!commit) return commit;
   if (!expected.empty() && *commit != expected) {
-    return Failure{fmt::format("the tag has moved from {:.12} to {:.12}; to accept that, pass `--refresh {}`",
-                               expected, *commit, root)};
+    return Failure{artifact::advice("the tag has moved from {} to {}; to accept that, pass `--refresh {}`",
+                                    expected.substr(0, 12), commit->substr(0, 12), root)};
   }
   std::vector<std::string> notes;
   const auto files = platform::open_revision(clone.path(), *commit, notes, environment);
@@ -92,7 +93,7 @@ Status vendor_git_packages(const tools::Project& project, const pipeline::Compil
     const bool is_pinned = pin.url == wanted.url && pin.tag == wanted.tag && !refreshes;
     if (is_pinned && exists) continue;
     if (exists && !refreshes && !is_unmodified(compilation, root)) {
-      return Failure{fmt::format(
+      return Failure{artifact::advice(
           "`{0}` has files that herdc did not fetch; to replace them, pass `--refresh {0}`", root)};
     }
     const auto commit = fetch_package(wanted, is_pinned ? pin.commit : "", project, root, environment);

@@ -9,6 +9,7 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -139,7 +140,7 @@ PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Mod
   }
   const auto resolve = [=, url = *source.repository()](Environment& environment) -> Result<model::DebPin> {
     if (query.key || may_be_unsigned) return resolve_package(query, environment);
-    return Failure{fmt::format(
+    return Failure{artifact::advice(
         "its repository has no signing key; get the publisher's public key, check its fingerprint, and add "
         "`apt_keys {{ \"{}\" = \"FILE\" }}` to the cluster, or run `herdc lock --allow-unsigned {}` to rely "
         "on "

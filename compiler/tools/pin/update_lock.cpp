@@ -6,6 +6,7 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/pipeline/registry.h"
 #include "compiler/support/base/overlay_file_system.h"
@@ -123,7 +124,7 @@ std::optional<std::string> unknown_refresh(const Settings& settings, const Pinna
     if (name != "all" && !names.contains(name) &&
         std::ranges::none_of(pinnable.third_party,
                              [&](const auto& use) { return names_image(name, use.name); })) {
-      return fmt::format(
+      return artifact::advice(
           "`--refresh {}` does not match a base image, image or package; possible values are: {}", name,
           fmt::join(names, ", "));
     }

@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <ranges>
 
+#include "compiler/formats/artifact/markdown.h"
 #include "compiler/frontend/load/program.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {
+
+using artifact::Markdown;
 
 /// Replaces each run of spaces and newlines with one space, and trims the ends.
 std::string squeezed(std::string_view text) {
@@ -90,12 +93,13 @@ std::string value_list(std::string_view title, const std::vector<LibraryValue>& 
   return text;
 }
 
-std::string value_table(std::string_view title, const std::vector<LibraryValue>& values) {
-  auto text = values.empty() ? "" : fmt::format("\n| {} | Description |\n|---|---|\n", title);
+Markdown value_table(const Markdown& title, const std::vector<LibraryValue>& values) {
+  if (values.empty()) return {};
+  auto table = "\n" + Markdown::table_head({title, "Description"});
   for (const auto& value : values) {
-    text += fmt::format("| `{}` | {} |\n", replace_all(value.declaration, "|", "\\|"), value.doc);
+    table += Markdown::table_row({Markdown::code(value.declaration), Markdown::built_in(value.doc)});
   }
-  return text;
+  return table;
 }
 
 }  // namespace
@@ -135,21 +139,21 @@ std::string describe(const LibraryMember& member) {
 }
 
 std::string library_markdown(const std::vector<LibraryModule>& modules) {
-  std::string text =
+  Markdown page =
       "# Standard library\n\nThis page is generated from the library's sources by `herdc reference "
       "--markdown "
       "std`. To look up a component in a\nterminal, run `herdc reference std.postgres.server`. A component "
       "also "
       "has the [fields](fields.md) of its kind, and\nan input without a default is required.\n";
   for (const auto& module : modules) {
-    text += fmt::format("\n## `{}`\n\n{}\n", module.name, module.doc);
+    page += "\n## " + Markdown::code(module.name) + "\n\n" + Markdown::built_in(module.doc) + "\n";
     for (const auto& member : module.members) {
-      text += fmt::format("\n### `{}`\n\n*{}*{}\n{}{}", member.name, member.kind,
-                          member.doc.empty() ? "" : ". " + member.doc, value_table("Input", member.inputs),
-                          value_table("Output", member.outputs));
+      page += "\n### " + Markdown::code(member.name) + "\n\n*" + Markdown::text(member.kind) + "*";
+      if (!member.doc.empty()) page += ". " + Markdown::built_in(member.doc);
+      page += "\n" + value_table("Input", member.inputs) + value_table("Output", member.outputs);
     }
   }
-  return text;
+  return page.source();
 }
 
 }  // namespace herdc::tools

@@ -39,6 +39,6 @@ report_if_avoided() {
     print_line "$host: $message"
     log_change "$message"
   elif ((${#only_apps[@]} > 0)); then
-    abort "$could_not_run" "$message; $(advice "run ${0##*/} without --app" "add \`--only $pool\`")"
+    abort "$could_not_run" "$message; $(advice "run ${0##*/} without --app" "add \`--only $(quoted "$pool")\`")"
   fi
 }

@@ -67,7 +67,7 @@ may_change() {
   local other
   for other in mesos-agent mesos-slave; do
     if is_active "$other"; then
-      manual_step "drain this host, then run systemctl disable --now $other"
+      manual_step "drain this host, then run systemctl disable --now $(quoted "$other")"
     fi
   done
   if is_active nomad && ! grep -qsF "$private/start" "$unit"; then
@@ -96,7 +96,8 @@ install_binary() {
   fi
   mkdir -p "$binaries"
   curl --fail --silent --show-error --location --retry 3 --output "$binary.deb" --url "$package_url" ||
-    abort "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
+    abort "$failed" "cannot download $package_url; if it was withdrawn," \
+      "run \`herdc lock --refresh $(quoted "$package_name")\`"
   if [[ $(sha256sum <"$binary.deb") != "$package_sha256  -" ]]; then
     rm -f "$binary.deb"
     abort "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"

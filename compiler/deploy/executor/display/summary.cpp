@@ -6,6 +6,7 @@
 
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -47,7 +48,7 @@ void Summary::show_maintenance() const {
 
   auto state = describe_state();
   for (const auto& host : drained_hosts()) {
-    state.push_back(fmt::format("{0} stays drained until `herdc undrain {0}`.", host));
+    state.push_back(artifact::advice("{0} stays drained until `herdc undrain {0}`.", host));
   }
   say(was_interrupted() ? "The command was interrupted." : "The command stopped.", state);
 }

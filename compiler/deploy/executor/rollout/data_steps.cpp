@@ -8,6 +8,7 @@
 #include "compiler/deploy/executor/display/status_details.h"
 #include "compiler/deploy/executor/rollout/steps.h"
 #include "compiler/deploy/planner/data_moves.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -53,8 +54,15 @@ class Mover {
       : move_(std::move(move)), attempt_(attempt), rollout_(attempt.rollout), new_host_(attempt.host) {}
 
   Answer prepare() {
+    // All offers come first, because the new host creates the volumes of a service together.
+    std::map<std::string, OfferAnswer> offers;  // by the old storage
+    for (const auto& volume : move_.volumes | std::views::filter(is_copied)) {
+      const auto& offer = offers[volume.old_storage] = old_host().offer_volume(volume.old_storage);
+      if (!offer.ok()) return offer;
+      if (offer.is_hidden && volume.storage.starts_with('/')) hidden_.insert(volume.storage);
+    }
     for (auto& volume : move_.volumes | std::views::filter(is_copied)) {
-      if (auto answer = copy_first(volume); !answer.ok()) return answer;
+      if (auto answer = copy_first(volume, offers.at(volume.old_storage)); !answer.ok()) return answer;
     }
     for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
       if (auto answer = confirm_backup(volume); !answer.ok()) return answer;
@@ -119,7 +127,7 @@ class Mover {
   // --- Copying ---
 
   Answer receive(DataMove::Volume& volume) const {
-    const auto answer = new_host_.receive(volume);
+    const auto answer = new_host_.receive(volume, hidden_);
     if (answer.ok()) volume.storage = answer.text;
     show_notes(answer);
     return answer;
@@ -140,17 +148,15 @@ class Mover {
     return {as_failure(answer, "some files of " + volume.name + " cannot be copied"), answer.bytes};
   }
 
-  Answer copy_first(DataMove::Volume& volume) const {
-    const auto size = old_host().offer_volume(volume.old_storage);
-    if (!size.ok()) return size;
+  Answer copy_first(DataMove::Volume& volume, const OfferAnswer& offer) const {
     if (auto answer = receive(volume); !answer.ok()) return answer;
-    if (auto answer = new_host_.expect_volume(volume.storage, size.bytes); !answer.ok()) return answer;
+    if (auto answer = new_host_.expect_volume(volume.storage, offer); !answer.ok()) return answer;
 
     const auto start = MoveTimes::Clock::now();
     const auto answer = copy_live(volume);
     if (answer.ok()) {
       rollout_.move_times.add(fmt::format("{}: the first copy of {} took {}", volume.name,
-                                          format_bytes(size.bytes),
+                                          format_bytes(offer.bytes),
                                           format_seconds(start, MoveTimes::Clock::now())));
     }
     return answer;
@@ -289,9 +295,9 @@ class Mover {
                .ok()) {
         rollout_.progress.note(
             move_.from,
-            fmt::format("if its backups are refused from now on, undo the change and run `herdc run "
-                        "{} -- --claim`",
-                        job->name));
+            artifact::advice("if its backups are refused from now on, undo the change and run `herdc run "
+                             "{} -- --claim`",
+                             job->name));
       }
     }
   }
@@ -377,6 +383,7 @@ class Mover {
   const Attempt& attempt_;
   Rollout& rollout_;
   const HostClient& new_host_;
+  Names hidden_;  ///< the new directories of the volumes whose old ones are in a private directory
   bool has_started_tests_ = false;
   bool may_have_claimed_ = false;  ///< a job on the new host may have raised the generation of the backups
 };

@@ -1,5 +1,7 @@
 #include "compiler/deploy/executor/rollout/gate.h"
 
+#include "compiler/formats/artifact/advice.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,7 +40,8 @@ std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const St
   if (!own.problem.empty() && update->is_urgent) return "";
   for (const auto& [host, member] : members) {
     if (host != step.host && !member.problem.empty()) {
-      return member.problem + "; if it is permanently lost, pass --skip-gate=" + service.name;
+      return member.problem + "; if it is permanently lost, pass " +
+             artifact::command_line({"--skip-gate=" + service.name});
     }
   }
   for (const auto& other : stage) {

@@ -4,6 +4,7 @@
 
 #include "compiler/deploy/executor/rollout/steps.h"
 #include "compiler/deploy/executor/waits/operation_wait.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/servers.h"
 
 namespace herdc::deploy {
@@ -42,10 +43,10 @@ Status export_images(const Hosts& hosts, const std::string& host, ImageArchives&
   }
   for (const auto& image : images) {
     if (!archives.unpack(image)) {
-      return Failure{
-          fmt::format("this machine cannot export the image {0}, which the new system needs; run the command "
-                      "where it was built, or pass `--rebuild {0}`",
-                      image.name)};
+      return Failure{artifact::advice(
+          "this machine cannot export the image {0}, which the new system needs; run the command "
+          "where it was built, or pass `--rebuild {0}`",
+          image.name)};
     }
   }
   return success();

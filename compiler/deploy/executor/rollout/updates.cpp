@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {
@@ -83,9 +84,9 @@ void Updates::require_stable(const Update& update, const ServiceReport* containe
   const bool is_unhealthy = container->health == "unhealthy" && !service.is_gated;
   if (container->running && !is_unhealthy && container->restart_count == update.restart_count) return;
   progress_.fail(
-      host,
-      fmt::format("{0} {1} after its update; see `herdc logs {0}`, and deploy a fix or the previous commit",
-                  service.name, is_unhealthy ? "became unhealthy" : "has crashed"));
+      host, artifact::advice(
+                "{0} {1} after its update; see `herdc logs {0}`, and deploy a fix or the previous commit",
+                service.name, is_unhealthy ? "became unhealthy" : "has crashed"));
 }
 
 void Updates::roll_back(Step& step) const {
