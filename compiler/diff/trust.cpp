@@ -40,8 +40,9 @@ constexpr const char* ssh_config = "ci/ssh_config";
 
 /// The files and directories that decide who may sign, deploy or approve, and what is checked before that.
 constexpr std::array project_paths = {pipeline::signers_file, "ci", "herd.toml"};
-constexpr std::array repository_paths = {".github",    ".gitlab",         ".gitlab-ci.yml",
-                                         "CODEOWNERS", "docs/CODEOWNERS", ".pre-commit-config.yaml"};
+constexpr std::array repository_paths = {
+    ".github",    ".gitlab",         ".gitlab-ci.yml",         ".gitmodules",
+    "CODEOWNERS", "docs/CODEOWNERS", ".pre-commit-config.yaml"};
 
 /// What a revision has at a path.
 struct File {
@@ -57,8 +58,9 @@ File read_file(const FileSystem& files, const std::string& path) {
   if (status.kind == FileKind::missing || status.kind == FileKind::directory) return {};
   const bool is_link = status.kind == FileKind::symlink;
   const auto text = is_link ? files.read_link(path) : files.read(path, max_file_bytes);
-  if (!text) return {status.kind, status.executable, std::nullopt};
-  return {status.kind, status.executable, is_link ? "a symbolic link to " + *text + "\n" : *text};
+  if (!text) return {status.kind, false, std::nullopt};
+  if (is_link) return {status.kind, false, "a symbolic link to " + *text + "\n"};
+  return {status.kind, status.executable, *text};
 }
 
 /// The files of both revisions that affect trust.

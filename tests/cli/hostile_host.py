@@ -9,6 +9,7 @@ import tempfile
 
 from deploy import History
 from herdc import main
+from image_gate import MARATHON
 
 ELSEWHERE = "elsewhere"  # the state of another machine
 
@@ -257,6 +258,16 @@ class Names(Hostile):
         commands = re.findall(r"`([^`]*touch ran[^`]*)`", result.out + result.err)
         self.assertEqual({shlex.split(command)[-1] for command in commands}, {path})
         self.assertGreaterEqual(len(commands), 2)
+
+    def test_a_path_in_the_recorded_sources_is_quoted_too(self):
+        scheduler = MARATHON.replace("image = web", "image = debian")
+        scheduler = scheduler.replace("ports {", 'env { MARATHON_MESOS_ROLE = "marathon" }, ports {')
+        self.source(more='volume rows { size = 1GiB }\n' +
+                    scheduler.replace("args", f'mounts {{ "/{self.EVIL}" = rows }}, args'))
+        self.deploy()
+        self.source(more=scheduler)
+        result = self.deploy("--dry-run", code=1)
+        self.assertIn(f"`--allow-data-change '/{self.EVIL}'`", result.out + result.err)
 
     def test_a_record_with_an_invalid_name_is_ignored(self):
         self.deploy()

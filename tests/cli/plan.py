@@ -202,8 +202,8 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         self.edit(('"ann"', '"bob"'))
         result = self.herdc("plan", "--exit-code")
         self.assert_code(result, 1)
-        self.assertTrue(result.out.startswith("only ansible/inventory.yml changes; unchanged: 6 containers, "),
-                        str(result))
+        self.assertTrue(result.out.startswith("1 change of trust:\n  hosts: changed\n"), str(result))
+        self.assertIn("\n\nonly ansible/inventory.yml changes; unchanged: 6 containers, ", result.out)
         self.assertIn("keep (file)      file ansible/inventory.yml\n", result.out)
 
     def test_markdown_has_the_lines(self):

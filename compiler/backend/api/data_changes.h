@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/backend/api/changes.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/model/relocations.h"
 
 /// The rule of all plan checks about data: a change of it is an error unless the source or an option names
@@ -24,8 +25,9 @@ std::string relocation_advice(const model::Model& model, const model::Relocation
 
 /// Returns the last hint of such an error.
 inline std::string data_change_hint(const std::set<std::string>& volumes) {
-  return fmt::format("to leave the data behind without an edit of the source, pass `--allow-data-change {}`",
-                     fmt::join(volumes, ","));
+  return artifact::advice(
+      "to leave the data behind without an edit of the source, pass `--allow-data-change {}`",
+      fmt::join(volumes, ","));
 }
 
 }  // namespace herdc::backend

@@ -9,6 +9,7 @@
 #include "compiler/backend/api/data_changes.h"
 #include "compiler/backend/docker/declared_moves.h"
 #include "compiler/backend/docker/plan_support.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/images/source_context.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
@@ -73,7 +74,7 @@ bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all,
       .report(catalog::data_owner_changed, mount.after.model[mount.now.service].span, mount.service(),
               mount.now.path, enumerate({owners.begin(), owners.end()}))
       .with_hint(
-          fmt::format("keep the old name, or hand the data over with `--allow-data-change {}`", volume));
+          artifact::advice("keep the old name, or hand the data over with `--allow-data-change {}`", volume));
   return true;
 }
 

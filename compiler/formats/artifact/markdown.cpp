@@ -55,10 +55,12 @@ Markdown Markdown::built_in(std::string_view markup) {
 
 Markdown Markdown::text(std::string_view prose) {
   Markdown result;
-  const auto parts = split(one_line(trim(prose)), "`");
+  static const Regex has_simple_spans("[^`]*(`[^`]+`[^`]*)*");
+  const auto line = one_line(trim(prose));
+  const auto parts = has_simple_spans.matches(line) ? split(line, "`") : std::vector{line};
   for (std::size_t i = 0; i < parts.size(); ++i) {
     if (i % 2 == 1) {
-      result += code(i + 1 < parts.size() ? parts[i] : "`" + parts[i]);  // the last one is not closed
+      result += code(parts[i]);
       continue;
     }
     std::vector<Markdown> words;

@@ -6,7 +6,7 @@ namespace herdc {
 
 bool has_syntax(const std::string& text, NameSyntax syntax) {
   // None starts with `-`, so none can be taken for an option.
-  static const Regex name(R"(|-|\w[\w.-]{0,254})"), reference(R"(|-|[\w/][\w.:/@+=-]*)"),
+  static const Regex name(R"(|-|\w[\w.-]{0,254})"), reference(R"(|-|[\w/[][\w.:/@+=[\]-]*)"),
       path(R"(/[^[:cntrl:]]*)");
   switch (syntax) {
     case NameSyntax::name:
