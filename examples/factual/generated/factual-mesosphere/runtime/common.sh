@@ -665,8 +665,7 @@ firewall_restored  boot        /run/herd/firewall.restored                      
 tunnel_routes      boot        /run/herd/tunnel.routes                                  The routes of the tunnel as they were last applied.
 tunnel_state       boot        /run/herd/tunnel.state                                   The state of the tunnel after that.
 unlimited_logs     boot        /run/herd/unbounded                                      The PID of a dockerd that runs without the limits for logs.
-rsync_config       boot        /run/herd/rsyncd.conf                                    The configuration for sending a volume.
-jail               boot        /run/herd/jail/                                          The root directory of the process that receives one.
+jail               boot        /run/herd/jail/                                          The root directory of a process that sends or receives a volume.
 shared_files       boot        /run/herd-shared.tar.gz                                  The host script and its runtime, which herdc sends only if they are missing or differ. Only root can read it, and each session verifies its digest.
 deploy_work        temporary   /run/herd-deploy.<id>/                                   The files of a session of herdc, and the secrets of its running operations.
 playbook_work      temporary   /run/herd-ansible.<id>/                                  Those of one run of the playbook.
@@ -799,8 +798,22 @@ advice() {
   fi
 }
 
+# quoted WORD...: prints the words of a command that a message recommends. The reader pastes it into a shell, and a word
+# may come from an image, a container or a scheduler.
+quoted() {
+  local word
+  local -a words=()
+  for word in "$@"; do
+    if [[ ! $word =~ ^[[:alnum:]_./:@%+=,-]+$ ]]; then
+      word=${word@Q}
+    fi
+    words+=("$word")
+  done
+  printf %s "${words[*]}"
+}
+
 # service_option SERVICE OPTION: prints how the reader passes an option to the script of a service.
-service_option() { advice "$2" "--service-option $1=$2"; }
+service_option() { advice "$(quoted "$2")" "$(quoted --service-option "$1=$2")"; }
 
 # print_line WORD...: prints one line, with non-printable characters replaced by `?`.
 print_line() {

@@ -710,6 +710,26 @@ change_stage() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== deploy/find_trusted_attribute.pl ================================================================================
+add_runtime_file deploy/find_trusted_attribute.pl <<'END_OF_RUNTIME_FILE'
+# Reads paths that each end with a NUL byte, and prints the first that has an extended attribute in the namespace
+# `trusted`. Only a process with CAP_SYS_ADMIN sees those, which the jail of rsync does not allow.
+# Sources: xattr(7) and llistxattr(2), which Perl has no function for.
+use strict;
+use Config;
+
+my $SYS_llistxattr = $Config{archname} =~ /^x86_64/ ? 195 : $Config{archname} =~ /^aarch64/ ? 12 : die "unknown CPU\n";
+my $names = "\0" x 65536;    # XATTR_LIST_MAX
+my $found = '';
+$/ = "\0";
+while (my $path = <STDIN>) {
+  chomp $path;
+  my $size = syscall($SYS_llistxattr, $path, $names, length $names);
+  $found ||= $path if $size > 0 && substr($names, 0, $size) =~ /(\A|\0)trusted\./;
+}
+print $found;
+END_OF_RUNTIME_FILE
+
 # ==== deploy/forks.sh =================================================================================================
 add_runtime_file deploy/forks.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2658,7 +2678,7 @@ pull_once_each() {
 run_deployed_job() {
   local name=$1 deployed=${path_of[deployed]/<service>/$1}
   (cd "$deployed" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
-    die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $name\` first"
+    die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $(quoted "$name")\` first"
   capture as_log "$deployed/core/$name.sh" --run "${@:2}"
 }
 
@@ -2958,7 +2978,8 @@ add_runtime_file deploy/transfer.sh <<'END_OF_RUNTIME_FILE'
 #
 # herdc runs send_volume on one host and receive_volume on the other, and connects their standard streams. So the data
 # travels through its two SSH connections, and neither host can log in to the other, or choose the other's arguments.
-import common/apt common/capture common/messages common/paths common/report
+# Both run in a jail, because the other one may be hostile.
+import common/apt common/capture common/messages common/report
 import host/contents host/space host/storage host/volume_states
 
 readonly spare_percent=10 # for the data that is written meanwhile, and for rsync's temporary file
@@ -2977,25 +2998,68 @@ require_rsync() {
 # print_size DIRECTORY: prints the bytes that it occupies. du fails if a file vanishes, but still prints the sum.
 print_size() { { du --summarize --block-size=1 -- "$1" 2>/dev/null || true; } | cut -f 1; }
 
-# offer_volume STORAGE: prepares for send_volume, and reports the size.
+# is_hidden DIRECTORY: tests whether a directory above this canonical one denies the search to other users.
+is_hidden() {
+  local directory=$1
+  while directory=${directory%/*} && [[ -n $directory ]]; do
+    if (((8#$(stat --format %a -- "$directory") & 8#001) == 0)); then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# is_open DIRECTORY: tests whether its mode admits anyone but its owner and the group root.
+is_open() {
+  local mode group
+  read -r mode group < <(stat --format '%a %g' -- "$1")
+  ((8#$mode & (group == 0 ? 8#007 : 8#077)))
+}
+
+# require_visible_attributes STORAGE DIRECTORY: exits if the copy would silently lack an extended attribute.
+require_visible_attributes() {
+  local file
+  file=$({ find "$2" -print0 2>/dev/null || true; } | perl -e "${runtime_files['deploy/find_trusted_attribute.pl']}") ||
+    die "$could_not_run" "cannot list the extended attributes in $1"
+  [[ -z $file ]] ||
+    die "$could_not_run" "$file has an extended attribute trusted.*, which a move cannot copy; put the data of $1 in" \
+      "place yourself, and use --allow-data-change for it"
+}
+
+# offer_volume STORAGE: prepares for send_volume, and reports the size and what keeps other users out.
 offer_volume() {
+  local directory
   directory_of "$1"
-  report_string used "$(print_size "$REPLY")"
+  directory=$REPLY
+  report_string used "$(print_size "$directory")"
+  if is_hidden "$directory"; then
+    report_flag is_hidden
+  fi
+  if is_open "$directory"; then
+    report_flag is_open
+  fi
   if was_emptied "$1"; then
     die "$could_not_run" "$1 has lost nearly all of its files; restore the volume or leave it behind instead of" \
       "moving it, or first accept the loss with --init-volume"
   fi
+  require_visible_attributes "$1" "$directory"
   require_rsync
   report_string name size
   print_report usage "$1"
 }
 
-# expect_volume STORAGE BYTES: prepares for receive_volume. Exits unless the disk has room for a copy of that size.
+# expect_volume STORAGE BYTES [--hidden]: prepares for receive_volume. Exits unless the disk has room for a copy of that
+# size. With the option, only a directory above the old copy keeps other users out, so the new one needs that too.
 expect_volume() {
   local storage=$1 size=$2 directory missing
   [[ $size =~ ^[1-9][0-9]{0,15}$|^0$ ]] || die "$could_not_run" "expected a number of bytes"
   directory_of "$storage"
   directory=$REPLY
+  if [[ ${3-} == --hidden ]] && ! is_hidden "$directory"; then
+    die "$could_not_run" "other users of this host could reach the data in $storage, whose old copy is in a private" \
+      "directory; no data was copied. Choose a path below a directory that is private or does not exist yet, or" \
+      "close the top directory of the old copy with \`chmod go=\`"
+  fi
   measure_space "$directory" || die "$could_not_run" "cannot measure the free space in $directory"
   missing=$((size + size * spare_percent / 100 - $(print_size "$directory") - (space[max_bytes] - space[bytes])))
   ((missing <= 0)) ||
@@ -3005,12 +3069,8 @@ expect_volume() {
 
 # send_volume STORAGE: serves it for reading, on the standard input and output.
 send_volume() {
-  local config=${path_of[rsync_config]}
   directory_of "$1"
-  # rsyncd.conf has no quotes, but it expands variables.
-  printf '%s\n' 'reverse lookup = no' '[volume]' 'path = %HERD_VOLUME%' 'read only = yes' 'use chroot = yes' \
-    'uid = 0' 'gid = 0' 'numeric ids = yes' 'munge symlinks = no' >"$config"
-  HERD_VOLUME=$REPLY rsync --server --daemon --config="$config" . >&"$report_fd"
+  run_in_jail send "$REPLY" >&"$report_fd"
 }
 
 # receive_volume first|last|repair|verify STORAGE: makes an incoming volume equal to the one that send_volume serves.
@@ -3063,27 +3123,49 @@ compare_files() {
 # would skip a file that has changed within a second of its last copy. Without --compress, it would send holes as zeros.
 # --checksum needs unlimited time, because the sender is silent while it reads.
 run_receiver() {
-  # shellcheck disable=SC2261 # descriptor 4 is that of the reports, whose own number is then closed
-  unshare --mount --net --pid --ipc --fork --kill-child \
-    bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" deploy/transfer_jail.sh \
-    "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
+  run_in_jail receive "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
     --modify-window=-1 --compress --compress-level=1 --exclude='/.herd-volume*' --exclude=/lost+found \
-    "${@:2}" 3<&0 4>&"$report_fd" </dev/null 9>&- {report_fd}>&-
+    "${@:2}" 3<&0 4>&"$report_fd" </dev/null
+}
+
+# run_in_jail send|receive DIRECTORY [OPTION...]: passes on neither the lock nor the descriptor of the reports.
+run_in_jail() {
+  unshare --mount --net --pid --ipc --fork --kill-child \
+    bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" deploy/transfer_jail.sh "$@" 9>&- {report_fd}>&-
 }
 END_OF_RUNTIME_FILE
 
 # ==== deploy/transfer_jail.sh =========================================================================================
 add_runtime_file deploy/transfer_jail.sh <<'END_OF_RUNTIME_FILE'
 #!/bin/bash
-# Usage: transfer_jail.sh DIRECTORY OPTION...
-# Runs rsync with these options, to copy from the server on the descriptors 3 (input) and 4 (output) to DIRECTORY.
+# Usage: transfer_jail.sh send DIRECTORY
+#        transfer_jail.sh receive DIRECTORY OPTION...
+# The first form serves DIRECTORY for reading, on the standard input and output. The second runs rsync with these
+# options, to copy from that server on the descriptors 3 (input) and 4 (output) to DIRECTORY.
 #
-# This is a program, not a module: transfer.sh runs it in new namespaces. A hostile server may be able to take control
-# of rsync, as in CVE-2024-12084. So rsync sees only the programs of this host and DIRECTORY, has no network, and keeps
-# only the capabilities that it needs to set owners and attributes.
+# This is a program, not a module: transfer.sh runs it in new namespaces. A hostile peer may be able to take control of
+# rsync, as in CVE-2024-12084. So rsync sees only the programs of this host and DIRECTORY, has no network, and keeps
+# only the capabilities that it needs to read the files, or to set their owners and attributes.
 set -euo pipefail
-readonly directory=$1 jail=/run/herd/jail
-shift
+readonly role=$1 directory=$2 jail=/run/herd/jail
+shift 2
+
+# restrict_volume OPTIONS: applies mount options to the volume and to each file system below it.
+restrict_volume() {
+  local targets target
+  targets=$(findmnt --submounts --raw --noheadings --output TARGET --mountpoint "$jail/volume")
+  while read -r target; do
+    printf -v target %b "$target" # --raw writes special bytes as \xNN
+    mount -o "remount,bind,$1" -- "$target"
+  done <<<"$targets"
+}
+
+# run_rsync CAPABILITIES ARGUMENT...
+run_rsync() {
+  mount -o remount,ro "$jail"
+  exec chroot "$jail" env -i PATH=/usr/bin:/bin setpriv --no-new-privs --inh-caps=-all --bounding-set="-all,$1" \
+    rsync "${@:2}"
+}
 
 mkdir -p "$jail"
 mount -t tmpfs -o mode=0755 jail "$jail"
@@ -3101,15 +3183,20 @@ touch "$jail/dev/null"
 mount --bind /dev/null "$jail/dev/null"
 mount -o remount,bind,ro "$jail/dev/null"
 mount --rbind -- "$directory" "$jail/volume"
-mount -o remount,bind,nodev,nosuid,noexec "$jail/volume"
 
-# This takes the place of ssh. rsync waits for the process that prints, so the other one runs in the background.
-echo 'exec 5<&0; cat <&5 >&4 2>&- & exec cat <&3' >"$jail/connect"
-mount -o remount,ro "$jail"
-
-exec chroot "$jail" env -i PATH=/usr/bin:/bin setpriv --no-new-privs --inh-caps=-all \
-  --bounding-set=-all,+chown,+dac_override,+fowner,+fsetid,+setfcap \
-  rsync --rsh='sh /connect' --blocking-io "$@" sender::volume/ /volume/
+if [[ $role == send ]]; then
+  restrict_volume ro,nodev,nosuid,noexec
+  # A process that can call chroot can leave the jail. The daemon always sets its groups.
+  printf '%s\n' 'reverse lookup = no' '[volume]' 'path = /volume' 'read only = yes' 'use chroot = no' \
+    'uid = 0' 'gid = 0' 'numeric ids = yes' 'munge symlinks = no' >"$jail/rsyncd.conf"
+  run_rsync +dac_override,+setgid --server --daemon --config=/rsyncd.conf .
+else
+  restrict_volume nodev,nosuid,noexec
+  # This takes the place of ssh. rsync waits for the process that prints, so the other one runs in the background.
+  echo 'exec 5<&0; cat <&5 >&4 2>&- & exec cat <&3' >"$jail/connect"
+  run_rsync +chown,+dac_override,+fowner,+fsetid,+setfcap \
+    --rsh='sh /connect' --blocking-io "$@" sender::volume/ /volume/
+fi
 END_OF_RUNTIME_FILE
 
 # ==== deploy/transfer_progress.pl =====================================================================================

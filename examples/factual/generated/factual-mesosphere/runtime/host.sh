@@ -2126,7 +2126,8 @@ require_ownership() {
     find_conflict "$@"
     if [[ -n $conflict ]] && ! follow_successor; then
       die "$could_not_run" "$conflict; nothing was changed. To transfer it to $(describe_identity "$identity")," \
-        "run $(advice "machines/GROUP/prepare.sh --take-over${*:+ $*}" "\`herdc deploy --take-over $host\`")"
+        "run $(advice "machines/GROUP/prepare.sh --take-over${*:+ $(quoted "$@")}" \
+          "\`herdc deploy --take-over $(quoted "$host")\`")"
     fi
   fi
   read_own_history

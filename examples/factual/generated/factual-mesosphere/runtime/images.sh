@@ -1312,7 +1312,7 @@ provide_locked_build() {
   report_build_step "$selected_name" fetch
   "$get_image" "$selected_reference" "$locked_id" "$locked_digest" "$engine_architecture" ||
     die "$failed" "the build of $selected_name that herd.lock records is not available;" \
-      "run \`herdc lock --refresh $selected_name\` to rebuild it"
+      "run \`herdc lock --refresh $(quoted "$selected_name")\` to rebuild it"
   provided_engine_id=$REPLY
 }
 

@@ -664,7 +664,7 @@ check_run_duration() {
     hours=$((REPLY / 3600))
     if ((hours >= max_run_hours)) && was_due_since "$((EPOCHSECONDS - REPLY))"; then
       message="the present run has lasted $hours h, so the next one has not started. If it hangs, end it with"
-      message+=" \`docker stop $service\` on its host, and set the job's \`timeout\`"
+      message+=" \`docker stop $(quoted "$service")\` on its host, and set the job's \`timeout\`"
     fi
   fi
   report_check "$service" duration '' "$message"

@@ -271,9 +271,12 @@ is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; 
 
 # destroy_options ID...: prints the options that delete instances.
 destroy_options() {
-  local option
-  option=$(launch_option --destroy=)
-  printf '%s' "\`${*/#/$option}\`"
+  local app_id
+  local -a words=()
+  for app_id in "$@"; do
+    words+=("$(launch_option "--destroy=$app_id")")
+  done
+  printf '%s' "\`${words[*]}\`"
 }
 
 forget_instances() {
@@ -458,7 +461,7 @@ describe_engine() {
 set_server() { server=$1; }
 
 # launch_option OPTION: prints how the reader passes an option to this launcher.
-launch_option() { advice "$1" "--launch-option $engine_name=$1"; }
+launch_option() { advice "$(quoted "$1")" "$(quoted --launch-option "$engine_name=$1")"; }
 
 # provide_hooks FUNCTION...
 provide_hooks() {
@@ -659,7 +662,8 @@ credential() {
     fi
   done
   abort "$could_not_run" "cannot read the secret $secret;" \
-    "$(advice "run this script as root on a host of $service, or see --help" "run \`herdc deploy --only $service\`")"
+    "$(advice "run this script as root on a host of $service, or see --help" \
+      "run \`herdc deploy --only $(quoted "$service")\`")"
 }
 
 # use_credentials OPTION SECRET [SERVICE]: logs in with the user:password in the file that an option of this script
@@ -1114,8 +1118,8 @@ add_runtime_file launcher/mounts.sh <<'END_OF_RUNTIME_FILE'
 #   PATH     The path in the container
 #   MODE     rw or ro
 #   PIN      The host name or the pattern to which the app is constrained, if any
-import common/lists launcher/current launcher/data launcher/engine launcher/options launcher/process launcher/state
-import launcher/tables
+import common/lists common/messages launcher/current launcher/data launcher/engine launcher/options launcher/process
+import launcher/state launcher/tables
 
 # Copies the mounts whose data the source does not leave behind.
 select_needed_data() {
@@ -1202,7 +1206,7 @@ guard_mounts() {
     problem+="${problem:+$'\n'}it would run without its data in $path, which remains in $storage${pin:+ on $pin}."
     problem+=" If you copy the data yourself, or it is not needed, add"
     problem+=" \`previous { at = [\"$scheduler:$storage\"], data = \"leave\" }\` to a volume,"
-    problem+=" or use --allow-data-change=$REPLY."
+    problem+=" or use $(quoted "--allow-data-change=$REPLY")."
   done <"$work/needed"
   [[ -n $problem ]] || return 0
   refuse_launch "$problem"
@@ -1440,7 +1444,7 @@ check_owner() {
     if [[ -z $owner && $marker == "$cluster" ]]; then
       problem+=', but its environment is not recorded'
     fi
-    problem+="; use $(launch_option "--take-over=$(printf %q "$present_owner")") to claim it"
+    problem+="; use $(launch_option "--take-over=$present_owner") to claim it"
     mark_claimable
   fi
   set_error "$problem"

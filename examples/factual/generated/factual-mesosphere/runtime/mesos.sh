@@ -181,7 +181,7 @@ report_if_avoided() {
     print_line "$host: $message"
     log_change "$message"
   elif ((${#only_apps[@]} > 0)); then
-    abort "$could_not_run" "$message; $(advice "run ${0##*/} without --app" "add \`--only $pool\`")"
+    abort "$could_not_run" "$message; $(advice "run ${0##*/} without --app" "add \`--only $(quoted "$pool")\`")"
   fi
 }
 END_OF_RUNTIME_FILE
@@ -583,7 +583,7 @@ hold_package() {
   fi
   apt_mark hold "$package_name" >/dev/null || true # verified on the next line
   is_held || abort "$failed" "failed to hold $package_name, so the next upgrade would replace it;" \
-    "check the output of \`apt-mark hold $package_name\` and $run_again. The flags were not changed"
+    "check the output of \`apt-mark hold $(quoted "$package_name")\` and $run_again. The flags were not changed"
   unheld=''
 }
 
@@ -594,7 +594,7 @@ unhold_package() {
   unheld=yes
   apt_mark unhold "$package_name" >/dev/null || true
   ! is_held || abort "$failed" "failed to release the hold on $package_name, so its version cannot change;" \
-    "check the output of \`apt-mark unhold $package_name\` and $run_again. The flags were not changed"
+    "check the output of \`apt-mark unhold $(quoted "$package_name")\` and $run_again. The flags were not changed"
 }
 
 # Restores the hold after a failed installation.
@@ -622,7 +622,8 @@ install_tools() {
 download_package() {
   mkdir -p "${1%/*}"
   curl --fail --silent --show-error --location --retry 3 --output "$1" --url "$package_url" ||
-    abort "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
+    abort "$failed" "cannot download $package_url; if it was withdrawn," \
+      "run \`herdc lock --refresh $(quoted "$package_name")\`"
   [[ $(sha256sum <"$1") != "$package_sha256  -" ]] || return 0
   rm -f "$1"
   abort "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"

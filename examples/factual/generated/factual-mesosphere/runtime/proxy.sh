@@ -850,7 +850,7 @@ read_excluded_hosts() {
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
   local proxy=$1 table=$2 backend targets route
-  local hint="to reload anyway, pass --skip-route-check=$proxy"
+  local hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
   while read -r backend targets; do
     if [[ -z $(print_listening "$targets") ]]; then
       route=$(describe_route "$proxy/$backend")
@@ -1351,7 +1351,7 @@ add_runtime_file proxy/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the servers and the certificates of the proxies on this host. Only failures are reported, because a
 # proxy may have thousands of servers.
-import common/capture common/outcomes common/paths common/untrusted common/waiting docker/answers
+import common/capture common/messages common/outcomes common/paths common/untrusted common/waiting docker/answers
 import proxy/health proxy/routes
 
 readonly max_recheck_seconds=10
@@ -1414,7 +1414,10 @@ check_certificates() {
       done < <(printf %s "$captured_log")
       ;;
     126 | 127) ;; # the image lacks the command
-    *) report_check "$proxy" certificate '' "its certificates cannot be examined; see \`herdc logs $proxy\`" ;;
+    *)
+      report_check "$proxy" certificate '' \
+        "its certificates cannot be examined; see \`herdc logs $(quoted "$proxy")\`"
+      ;;
   esac
 }
 

@@ -29,7 +29,7 @@ require_adoptable() {
   fi
   [[ -n $id ]] ||
     die "$could_not_run" "there is no container $service to adopt; nothing was changed." \
-      "If it has another name, run \`docker rename NAME $service\` first"
+      "If it has another name, run \`docker rename NAME $(quoted "$service")\` first"
   if is_managed "$id"; then
     return 0
   fi
@@ -116,8 +116,8 @@ require_no_changed_files() {
     die "$could_not_run" "cannot list the changed files of container $name"
   [[ -z $changed ]] ||
     die "$could_not_run" "container $name has changed files outside its mounts:" \
-      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $name\`); nothing was changed." \
-      "Put them in a volume or in the image, or use --discard-changes=$name"
+      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $(quoted "$name")\`);" \
+      "nothing was changed. Put them in a volume or in the image, or use $(quoted "--discard-changes=$name")"
 }
 END_OF_RUNTIME_FILE
 
@@ -870,8 +870,9 @@ check_volume_contents() {
 describe_loss() {
   local name=$1 storage=$2
   echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
-    "\`herdc deploy --restore $name\`, or accept that with" \
-    "\`$(advice '' 'herdc deploy ')--init-volume=$host:$name\`. For a cache or a spool, set \`transient = true\`"
+    "\`herdc deploy --restore $(quoted "$name")\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')$(quoted "--init-volume=$host:$name")\`." \
+    "For a cache or a spool, set \`transient = true\`"
 }
 
 # has_lost_every_file INDEX
@@ -888,8 +889,8 @@ require_filled_volumes() {
     storage=${volume_storage[i]}
     if has_lost_every_file "$i" && ! is_given_up "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
-        "\`herdc deploy --restore ${volume[$i.name]}\`, or use $(init_option "$storage") to start $service with an" \
-        "empty volume"
+        "\`herdc deploy --restore $(quoted "${volume[$i.name]}")\`, or use $(init_option "$storage")" \
+        "to start $service with an empty volume"
     fi
   done
 }
@@ -1476,7 +1477,7 @@ require_kept_data() {
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
-      "Take it along with \`herdc deploy --move\`, or use ${abandoned[*]/#/--allow-data-change=}"
+      "Take it along with \`herdc deploy --move\`, or use $(quoted "${abandoned[@]/#/--allow-data-change=}")"
   fi
   require_filled_volumes
 }
@@ -1660,8 +1661,9 @@ require_unshared_mount() {
     fi
     if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
       die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
-        "$ours; nothing was changed. Stop that container, or replace it: run \`docker rename $name $service\` and" \
-        "use $(adopt_option). If both may write there, set \`shared = true\` in the volume"
+        "$ours; nothing was changed. Stop that container, or replace it: run" \
+        "\`docker rename $(quoted "$name" "$service")\` and use $(adopt_option)." \
+        "If both may write there, set \`shared = true\` in the volume"
     fi
   done
 }
@@ -1773,7 +1775,7 @@ is_installed_config() {
 die_of_init_change() {
   local step="make it with the program's own tools"
   if [[ $1 == *PASSWORD* && -n $password_change ]]; then
-    step="run \`herdc exec $service -- $password_change\`"
+    step="run \`herdc exec $(quoted "$service") -- $password_change\`"
   fi
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
@@ -1781,7 +1783,8 @@ die_of_init_change() {
 }
 
 name_init_option() {
-  echo "\`herdc deploy --skip-check $service=HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+  advice ' (--allow-init-change for this script)' ''
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
@@ -1794,7 +1797,7 @@ require_same_external_init_env() {
     if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
       die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
         "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
-        "destination. If the data does accept it, use \`herdc deploy --skip-check $service=HERD7053\`"
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
     fi
   done
 }
@@ -1851,7 +1854,7 @@ decide() {
 
   require_managed "$service"
   [[ ${container[$id.state]} != paused ]] ||
-    die "$could_not_run" "container $service is paused; run \`docker unpause $service\` first"
+    die "$could_not_run" "container $service is paused; run \`docker unpause $(quoted "$service")\` first"
   compare_setting name "${renamed:-$service}" "$service"
   if ! needs_no_replacement "$id"; then
     action=replace
@@ -2430,7 +2433,7 @@ may_join() {
   ((status != 0)) || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use --skip-gate=$service to start it anyway"
+  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
   report_waiting "$reason"
   return "$waiting"
 }
@@ -2462,7 +2465,7 @@ take_rolling_lock() {
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
   log_error "the running container was not changed; try again later," \
-    "or use --skip-gate=$service if the other members are permanently lost"
+    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
   return "$waiting"
 }
 
@@ -2511,7 +2514,7 @@ may_leave() {
   local id=$1 name=$2 reason status=0
   local container_name=${container[$id.name]}
   if [[ ${container[$id.state]} == paused ]]; then
-    log_error "container $container_name is paused; run \`docker unpause $container_name\` first"
+    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
     return "$could_not_run"
   fi
   has_gate || return 0
@@ -2519,7 +2522,7 @@ may_leave() {
   ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use --skip-gate=$name to remove it anyway"
+  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
 }
@@ -3002,6 +3005,7 @@ receive_volume_here() {
   require_vacant "$storage"
   set_volume_state "$storage" incoming "$name" "$service"
   save_volume_states
+  create_private_parents
   create_volumes
   if [[ $name == "$target" ]] && ! inspect_volumes "$storage"; then
     docker_quiet volume create "$storage" || die "$failed" "failed to create a Docker volume for $target"
@@ -3014,6 +3018,15 @@ receive_volume_here() {
   print_report volume "$name"
 }
 
+# Keeps other users as far from the volumes of --hide as they were from their old copies.
+create_private_parents() {
+  local path
+  for path in "${hidden_storage[@]}"; do
+    [[ -n ${writable_volumes[$path]-} ]] || continue # another service creates it
+    (umask 077 && mkdir -p -- "${path%/*}/") || die "$failed" "failed to create the directory above $path"
+  done
+}
+
 # name_anonymous_volume TARGET: returns in REPLY the recorded name of the service's volume there, or records a new one.
 name_anonymous_volume() {
   local target=$1 name
@@ -3021,7 +3034,7 @@ name_anonymous_volume() {
   # The old host has named the path. It must not be able to replace a program in the container.
   [[ ${image_details[$image_id.volumes]-} =~ (^|$'\n')"$target"/?$'\n' ]] ||
     die "$could_not_run" "the image of $service has no volume at $target; mount one there, or pass" \
-      "--allow-data-change=$target to leave that data behind"
+      "$(quoted "--allow-data-change=$target") to leave that data behind"
   read_anonymous_record names
   name=${names[$target]-}
   if [[ -z $name ]]; then
@@ -3866,7 +3879,7 @@ require_valid_marker() {
   fi
   if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
-      "$marked_deployment; nothing was changed. To hand it over to $service, use --allow-data-change=$name"
+      "$marked_deployment; nothing was changed. To hand it over to $service, use $(quoted "--allow-data-change=$name")"
   elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
       "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
@@ -3964,7 +3977,7 @@ require_running_member() {
   require_managed "$service"
   is_running "$REPLY" ||
     die "$could_not_run" "$service is not running on this host ($(describe_state "$REPLY"));" \
-      "$(advice 'run this script on a healthy member' "see \`herdc logs $service\`")"
+      "$(advice 'run this script on a healthy member' "see \`herdc logs $(quoted "$service")\`")"
 }
 
 # Implements --dry-run with --json. A change that has to wait is part of the report, and no failure.
@@ -4455,6 +4468,7 @@ add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
 #   --test               Start the service as SERVICE.surge, where no client can reach it.
 #   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
 #   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
@@ -4491,6 +4505,7 @@ empty_volumes=()        # from --init-volume
 skipped_gates=()        # from --skip-gate
 left_storage=()         # from --abandon
 restored_storage=()     # from --restoring
+hidden_storage=()       # from --hide
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
 further_args=()         # the words after `--`
@@ -4558,6 +4573,7 @@ parse_option() {
     --claim) options[claim]=yes ;;
     --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
+    --hide=/*) hidden_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
@@ -4600,7 +4616,7 @@ name_storage() {
 }
 
 # init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
-init_option() { printf -- '--init-volume=%q' "$host:${storage_names[$1]-$1}"; }
+init_option() { quoted "--init-volume=$host:${storage_names[$1]-$1}"; }
 
 # is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
 is_given_up() {
@@ -5861,7 +5877,7 @@ describe_service() {
     require_safe_start
   elif is_kept_stopped; then
     forget_changes
-    add_change "stopped on request; \`herdc start $service\` starts it"
+    add_change "stopped on request; \`herdc start $(quoted "$service")\` starts it"
   fi
 
   if exists "$service"; then
@@ -5951,13 +5967,15 @@ keep_stopped() {
 
 # Exits if the service must stay stopped. At boot, that is no failure.
 refuse_if_kept_stopped() {
+  local word
   [[ -z ${options[start]} ]] && is_kept_stopped || return 0
   if [[ -n ${HERD_BOOT-} ]]; then
     log "skipped, because it was stopped on request"
     exit "$converged"
   fi
+  word=$(quoted "$service")
   die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
-    "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
+    "run \`herdc start $word\` or \`herdc deploy --start $word\`, or deploy other services with --only")"
 }
 
 forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }
@@ -6912,7 +6930,7 @@ check_named_volume() {
   if [[ ${docker_volume[$name.driver]%:latest} != "${driver%:latest}" ]] ||
     [[ -n $wanted_options && ${docker_volume[$name.options]} != "$wanted_options" ]]; then
     die "$could_not_run" "the Docker volume $name exists with another driver or other options" \
-      "(see \`docker volume inspect $name\`); nothing was changed." \
+      "(see \`docker volume inspect $(quoted "$name")\`); nothing was changed." \
       "Restore them in the source, or give the volume another name"
   fi
   if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} ]]; then

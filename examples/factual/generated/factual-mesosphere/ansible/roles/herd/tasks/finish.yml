@@ -45,7 +45,9 @@
       {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list -%}
       {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
                           or has_other_secrets or used_intent | symmetric_difference(latest.used_intent) -%}
-      {%- set body = {'versions': [], 'data': data, 'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
+      {#- Any host can add itself to `data`, so only the locations of this run may be the source of a move. -#}
+      {%- set body = {'versions': [], 'data': data, 'placements': locations,
+                      'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
       {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
   when: herd_accepted and not ansible_check_mode
 
