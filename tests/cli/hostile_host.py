@@ -261,10 +261,9 @@ class Names(Hostile):
 
     def test_a_path_in_the_recorded_sources_is_quoted_too(self):
         scheduler = MARATHON.replace("image = web", "image = debian")
-        scheduler = scheduler.replace("ports {", 'env { MARATHON_MESOS_ROLE = "marathon" }, ports {')
-        self.source(more='volume rows { size = 1GiB }\n' +
+        self.source(more='volume rows { host_path = "/srv/rows" }\n' +
                     scheduler.replace("args", f'mounts {{ "/{self.EVIL}" = rows }}, args'))
-        self.deploy()
+        self.deploy(code=1)  # the fake host reports no app
         self.source(more=scheduler)
         result = self.deploy("--dry-run", code=1)
         self.assertIn(f"`--allow-data-change '/{self.EVIL}'`", result.out + result.err)
