@@ -169,8 +169,9 @@ class Names(Plan):
         self.edit(("web[1..4]", "web[1..3]"),
                   ("volume data",
                    'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
-        self.assertTrue(
-            self.plan("--allow-data-change=data").out.startswith("shop will be removed on 1 of 4 web hosts; "))
+        trust, summary = self.plan("--allow-data-change=data").out.split("\n\n")[:2]
+        self.assertIn("hosts: changed", trust)
+        self.assertTrue(summary.startswith("shop will be removed on 1 of 4 web hosts; "))
 
     def test_one_service_for_several_reasons(self):
         self.edit(('"info"', '"debug"'), ('== 1 then "first"', '<= 2 then "main"'))

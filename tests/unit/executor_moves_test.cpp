@@ -199,6 +199,7 @@ TEST_CASE("a move that is ambiguous or incomplete is refused") {
   shop.scope.moved_volumes = {"rows"};
   SECTION("two hosts have data") {
     shop.report_data("h3", "db");
+    shop.record.placements["db"]["h3"] = {"rows"};
     CHECK_THAT(shop.refusals(), ContainsSubstring("from both h1 and h3"));
   }
   SECTION("two hosts are new") {
