@@ -52,8 +52,9 @@
                                or app_data | reject('in', former_app_data) | list -%}
       {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
                           or has_other_secrets or used_intent | symmetric_difference(latest.used_intent) -%}
-      {%- set body = {'versions': [], 'data': data, 'app_data': app_data, 'secrets': holders.present + still_admitted,
-                      'used_intent': used_intent} | to_json -%}
+      {#- Any host can add itself to `data`, so only the locations of this run may be the source of a move. -#}
+      {%- set body = {'versions': [], 'data': data, 'placements': locations, 'app_data': app_data,
+                      'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
       {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
   when: herd_accepted and not ansible_check_mode
 
