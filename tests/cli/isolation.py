@@ -86,6 +86,55 @@ class Isolation(Case):
                 self.assertEqual(self.ports("web"), expected)
         self.assertEqual(self.ports("edge"), "db:5432 db:5433")
 
+    def test_the_url_of_a_route(self):
+        head = HEAD.replace("proxy edge {", """secret pem { from_env = "PEM" }
+            proxy edge { tls { certificates = [pem] }, route "*.example.org" { to = api.ports.http },""")
+        for text, expected in {
+            "https://www.example.org/a": "edge:443",
+            "wss://user@WWW.example.org": "edge:443",
+            "http://www.example.org": "edge:80 edge:443",
+            "www.example.org:90": "edge:90",
+            "https://www.example.org:8443": "",
+            "https://www.example.net/www.example.org": "",
+            "https://www.example.org@example.net": "",
+            "www.example.org": "",
+        }.items():
+            with self.subTest(text):
+                self.project(f'env {{ A = "{text}" }}', head=head)
+                self.assertEqual(self.ports("web"), expected)
+
+    def test_breach_follows_routes(self):
+        self.project('env { A = "ops1:89" }', """proxy outer {
+            on = ops, port = 88
+            route "*" { to = api.ports.http }
+            route ":89" { servers = ["ops1.example.com:90", "10.9.9.9:25"] }
+        }""")
+        routes = [(one["proxy"], one["route"], one["port"]["name"]) for one in self.breach("web")["routes"]]
+        self.assertEqual(routes, [("outer", ":89", "edge:90"), ("outer", ":89", "10.9.9.9:25"),
+                                  ("edge", ":90", "db:5432")])
+        self.assertRegex(self.herdc("check", "--breach", "web").out, r"\ndb:5432 +edge +:90 +cluster.herd:13\n")
+        self.assertIn("behind route :90 of edge", self.herdc("graph", "--breach", "web", "--format", "dot").out)
+
+        self.project("links = [outer]", 'proxy outer { on = ops, port = 88, route "*" { to = api.ports.http } }')
+        self.assertEqual([one["port"]["name"] for one in self.breach("web")["routes"]], ["api:8080", "api-2:8081"])
+
+    def test_outbound_access(self):
+        head = HEAD.replace('"enforce"', '"enforce", networks { inner { internal = true } }')
+        for fields, expected, sentence in (
+            ('env { NO_PROXY = "169.254.169.254", A = "0.0.0.0:80 127.0.0.1:80" }', (True, False, []), "except for"),
+            ('env { A = "http://169.254.169.254/latest" }', (True, False, ["169.254.169.254:80"]), "except for"),
+            ('host_links = ["10.1.0.2:22"], dns = ["9.9.9.9"]', (True, False, ["9.9.9.9:53", "10.1.0.2:22"]), "PORT"),
+            ('extra_hosts { imds = "169.254.0.1" }, args = ["imds:81"]', (True, False, ["169.254.0.1:81"]), "PORT"),
+            ('networks = ["inner"]', (False, False, []), "Outbound access: none."),
+            ('network = "host"\nallow HERD4110 because "test"', (True, True, []), "including link-local ones"),
+        ):
+            with self.subTest(fields):
+                self.project(fields, head=head)
+                found = self.breach("web")["outbound"]
+                self.assertEqual((found["open"], found["link_local"], [port["name"] for port in found["ports"]]),
+                                 expected)
+                self.assertIn(sentence, self.herdc("check", "--breach", "web").out)
+
     def test_database_example(self):
         self.isolate_example("database")
         expected = {

@@ -37,6 +37,13 @@ END
 END
 }
 
+@test "identify reports the addresses that other hosts can use" {
+  stub ip 'printf "2: %s scope global %s \n" "eth1 inet 10.1.0.1/24" eth1 "docker0 inet 172.17.0.1/16" docker0 \
+    "br-herd-1234567 inet 172.18.0.1/16" "" "br-lan inet6 fd00::1/64" "" "eth1 inet6 fd00::9/64" temporary'
+  deploy identify web
+  assert_output '"addresses":["10.1.0.1","fd00::1"]'
+}
+
 @test "identify describes a new host and a known one" {
   rm "$OWNER/history"
   deploy identify web

@@ -111,16 +111,17 @@ END
   assert_file "$names/bridged" '10.0.0.2 ops2'
 }
 
-@test "lost rules are restored, also by the watcher, and that is reported for an hour" {
+@test "lost rules are restored within seconds, also twice in a row, and that is reported for an hour" {
   local before marker=$HERD_ROOT/run/herd/firewall.restored
   as_shop 'with_network_lock set_rules shop.db "$(restrict_host_port "-p tcp --dport 5432" 10.1.0.0/16)"'
   before=$(loaded_rules iptables)
   as_shop 'restore_firewall; check_firewall'
   assert_equal "$status $output" '0 '
 
-  : >"$FAKE/iptables"
-  write_file "$HERD_ROOT/proc/self/mountinfo" '1 1 0:1 / / rw - ext4 none rw'
-  run_bash group/watcher 'may_call_docker() { ((SECONDS > 4)); }; SECONDS=0; load_project; watch_mounts unit'
+  # A pause of restore_firewall counts too, so the second flush directly follows the first reload.
+  as_shop 'pauses=0
+    sleep() { case $((++pauses)) in 2 | 4) : >"$FAKE/iptables" ;; 6) return 1 ;; esac; }
+    watch_firewall'
   assert_equal "$(loaded_rules iptables)" "$before"
   as_shop check_firewall
   assert_output 'check firewall failed: ' 'and have been restored'

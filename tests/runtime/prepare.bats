@@ -81,6 +81,14 @@ start_dockerd() {
   refute_file "$rules"
 }
 
+@test "a host without services gets the unit that restores its firewall rules" {
+  write_prepare ''
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  prepare_as 0
+  grep -qx "ExecStart=.*/tree/shop/machines/ops/prepare.sh --watch-firewall" "$units/herd-shop.firewall.service"
+  assert_called 'systemctl restart herd-shop.firewall.service'
+}
+
 check_exit() { # UID SETTINGS ARGS STATUS MESSAGE
   write_prepare "$2"
   # shellcheck disable=SC2086 # the cell has several words

@@ -242,6 +242,10 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   if (const auto tunnel = topology::encryption_of(model)) {
     root.put("encryption", describe_tunnel(model, tunnel));
   }
+  if (deployment.has_isolation) {
+    const auto mode = model::ClusterView(model[model.cluster]).isolation();
+    root.put("isolation", Document::string(*mode, mode.span()));
+  }
 
   auto& resources = root.put("resources", Document::array(span));
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {

@@ -12,6 +12,7 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
 #include "compiler/model/stored_secrets.h"
+#include "compiler/model/topology/access.h"
 #include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/encryption.h"
@@ -97,6 +98,7 @@ class DeploymentBuilder {
     result_.name = tree_.name;
     result_.identity = identity_of(model_);
     result_.has_registry = bool(model::ClusterView(model_[model_.cluster]).registry());
+    result_.has_isolation = topology::isolation_of(model_) != topology::Isolation::off;
     for (const auto kind : {BlockType::machines, BlockType::slaves}) {
       for (const auto group : model_.of_kind(kind)) {
         for (const auto host : model_.hosts_of(group)) add_host(host);

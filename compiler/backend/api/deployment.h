@@ -215,6 +215,7 @@ struct Deployment {
   Names task_paths;       ///< the directories that apps and jobs mount from their agents
   Names secret_paths;     ///< the files of the secrets that the user has placed on the hosts
   bool has_registry = false;
+  bool has_isolation = false;  ///< in either mode
   std::optional<Alerts> alerts;
   std::optional<Encryption> encryption;
   Intent intent = {};

@@ -40,6 +40,7 @@ class Emitter {
   void run() {
     check_port_conflicts(model_, sink_);
     check_vault_files(model_, sink_);
+    check_identities(model_, access_, tree_.name, sink_);
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);

@@ -10,6 +10,7 @@
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/networks.h"
 #include "compiler/runtime/runtime.h"
+#include "compiler/support/base/hash.h"
 
 namespace herdc::docker {
 namespace {
@@ -21,8 +22,33 @@ using topology::Isolation;
 /// Returns the addresses of a socket as the PLACEs of runtime/host/isolation.sh.
 std::vector<std::string> host_places(const topology::Socket& socket) {
   auto places = cidr_blocks(socket.addresses);
-  for (const auto& block : cidr_blocks(socket.open_hosts)) places.push_back("local:" + block);
+  std::set<std::string> addresses;
+  for (const auto& host : socket.open_hosts) {
+    if (topology::is_ipv4(host)) {
+      addresses.insert(host);
+    } else {
+      places.push_back("local:" + host);
+    }
+  }
+  for (const auto& block : cidr_blocks(addresses)) places.push_back("local:" + block);
   return places;
+}
+
+/// Returns the bits of a MAC address that identify a service; see mac_prefix_of in runtime/host/isolation.sh.
+unsigned long mac_prefix_of(const std::string& deployment, const std::string& service) {
+  constexpr unsigned long identifying_bits = 0xfcffffff;
+  return std::stoul(sha256(deployment + " " + service + "\n").substr(0, 8), nullptr, 16) & identifying_bits;
+}
+
+void check_host_links(model::ServiceView service, DiagnosticSink& sink) {
+  for (const auto entry : service.host_links()) {
+    const auto text = entry.text().value_or("");
+    if (topology::parse_host_link(text)) continue;
+    sink.report(catalog::invalid_host_link, entry.span(), text)
+        .with_hint(
+            "write a port from 1 to 65535, or the IPv4 address of another machine with a port, such as "
+            "\"169.254.169.254:80\"");
+  }
 }
 
 void add_destinations(artifact::Lines& lines, const model::Model& model,
@@ -77,6 +103,7 @@ void add_isolation(ContainerBuilder& builder) {
   const auto& model = builder.model();
   const auto service = builder.service();
   const bool is_enforced = topology::isolation_of(model) == Isolation::enforce;
+  check_host_links(service, builder.sink());
   if (is_enforced) {
     const auto mark = builder.sink().mark();
     for (const auto& [reason, span] : topology::bypasses_of(model, service)) {
@@ -109,6 +136,18 @@ void add_isolation(ContainerBuilder& builder) {
 topology::AccessMatrix enforced_access(const model::Model& model) {
   return topology::isolation_of(model) == Isolation::off ? topology::AccessMatrix()
                                                          : topology::access_matrix(model);
+}
+
+void check_identities(const model::Model& model, const topology::AccessMatrix& matrix,
+                      const std::string& deployment, DiagnosticSink& sink) {
+  std::map<unsigned long, model::ServiceView> owners;
+  for (const auto service : model::all<model::ServiceView>(model)) {
+    if (!matrix.clients.contains(service->name)) continue;
+    const auto [owner, is_first] = owners.emplace(mac_prefix_of(deployment, service->name), service);
+    if (is_first || owner->second->name == service->name) continue;
+    sink.report(catalog::shared_identity, service->span, service->name, owner->second->name)
+        .with_hint("rename the one that has not been deployed yet");
+  }
 }
 
 bool has_isolation(const model::Model& model, model::DeclId group) {

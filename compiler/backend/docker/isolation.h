@@ -13,6 +13,10 @@ namespace herdc::docker {
 /// Returns the access matrix if the isolation is on, and otherwise an empty one, which costs nothing.
 topology::AccessMatrix enforced_access(const model::Model& model);
 
+/// Reports the services and jobs whose containers would get the same MAC addresses in a deployment.
+void check_identities(const model::Model& model, const topology::AccessMatrix& matrix,
+                      const std::string& deployment, DiagnosticSink& sink);
+
 /// Returns whether the hosts of a group get isolation.conf. An agent pool needs it only for its services.
 bool has_isolation(const model::Model& model, model::DeclId group);
 

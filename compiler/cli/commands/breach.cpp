@@ -20,10 +20,14 @@ std::string reference_of(const Breach::Port& port, const SourceMap& sources) {
   return port.reference.known() ? sources.place(port.reference) : "";
 }
 
+std::string label_of(const Breach::Port& port) {
+  return port.name + (port.is_unauthenticated ? " (unauthenticated)" : "");
+}
+
 /// Formats a table after an empty line, or `if_empty` if it has only its heading.
 std::string section(deploy::Table table, std::string_view if_empty) {
   constexpr std::size_t width = 120;
-  if (table.size() == 1) return fmt::format("\n{}\n", if_empty);
+  if (table.size() == 1) return if_empty.empty() ? "" : fmt::format("\n{}\n", if_empty);
   return fmt::format("\n{}\n", join(deploy::lay_out(std::move(table), width), "\n"));
 }
 
@@ -34,26 +38,44 @@ std::string breach_text(const model::Model& model, const Breach& breach, const S
   }
   deploy::Table ports = {{"PORT", "REFERENCE"}}, secrets = {{"SECRET", "DECLARED AT"}},
                 volumes = {{"VOLUME", "ACCESS", "STORAGE"}};
-  for (const auto& port : breach.ports) {
-    ports.push_back(
-        {port.name + (port.is_unauthenticated ? " (unauthenticated)" : ""), reference_of(port, sources)});
+  deploy::Table forwarded = {{"BEHIND A PROXY", "PROXY", "ROUTE", "DECLARED AT"}},
+                outbound = {{"OUTBOUND PORT", "REFERENCE"}};
+  for (const auto& port : breach.ports) ports.push_back({label_of(port), reference_of(port, sources)});
+  for (const auto& [port, proxy, route] : breach.forwarded) {
+    forwarded.push_back({label_of(port), proxy, route, reference_of(port, sources)});
   }
+  for (const auto& port : breach.outbound_ports) outbound.push_back({port.name, reference_of(port, sources)});
   for (const auto id : breach.secrets) secrets.push_back({model[id].path, sources.place(model[id].span)});
   for (const auto& volume : breach.volumes) {
     volumes.push_back(
         {model[volume.id].path, volume.is_writable ? "read-write" : "read-only", volume.storage});
   }
-  return text + section(ports, "No ports in the cluster.") + section(secrets, "No secrets.") +
-         section(volumes, "No volumes.");
+  return text + section(ports, "No ports in the cluster.") + section(forwarded, "") +
+         fmt::format("\nOutbound access: {}.\n", describe(breach.outbound)) + section(outbound, "") +
+         section(secrets, "No secrets.") + section(volumes, "No volumes.");
+}
+
+json::Value port_json(const Breach::Port& port, const SourceMap& sources) {
+  return json::Value::Object{{"name", port.name},
+                             {"reference", reference_of(port, sources)},
+                             {"unauthenticated", port.is_unauthenticated}};
+}
+
+json::Value outbound_json(const Breach& breach, const SourceMap& sources) {
+  json::Value::Array ports;
+  for (const auto& port : breach.outbound_ports) ports.push_back(port_json(port, sources));
+  return json::Value::Object{{"open", breach.outbound != Breach::Outbound::none},
+                             {"link_local", breach.outbound == Breach::Outbound::all},
+                             {"ports", ports}};
 }
 
 json::Value breach_json(const pipeline::Cluster& cluster, const Breach& breach, const SourceMap& sources) {
   const auto& model = cluster.model;
-  json::Value::Array ports, secrets, volumes;
-  for (const auto& port : breach.ports) {
-    ports.emplace_back(json::Value::Object{{"name", port.name},
-                                           {"reference", reference_of(port, sources)},
-                                           {"unauthenticated", port.is_unauthenticated}});
+  json::Value::Array ports, routes, secrets, volumes;
+  for (const auto& port : breach.ports) ports.push_back(port_json(port, sources));
+  for (const auto& [port, proxy, route] : breach.forwarded) {
+    routes.emplace_back(
+        json::Value::Object{{"proxy", proxy}, {"route", route}, {"port", port_json(port, sources)}});
   }
   for (const auto id : breach.secrets) secrets.emplace_back(model[id].path);
   for (const auto& volume : breach.volumes) {
@@ -65,6 +87,8 @@ json::Value breach_json(const pipeline::Cluster& cluster, const Breach& breach, 
       {"workload", model[breach.workload].name},
       {"exceptions", json::Value::Array(breach.exceptions.begin(), breach.exceptions.end())},
       {"ports", ports},
+      {"routes", routes},
+      {"outbound", outbound_json(breach, sources)},
       {"secrets", secrets},
       {"volumes", volumes}};
 }

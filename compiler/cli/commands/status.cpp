@@ -6,6 +6,7 @@
 #include "compiler/cli/remote.h"
 #include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/blocked_ports.h"
+#include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/pin/builds.h"
@@ -24,7 +25,11 @@ int run_status(const Options& options, Environment& environment) {
                                          count_noun(outdated->size(), "image"),
                                          join(keys_of(*outdated), ", "));
         }
-        const auto rows = deploy::query_status(remote.hosts(), {.measures_usage = options.remote.usage});
+        const auto hosts = remote.hosts();
+        auto scope = hosts.scope;
+        scope.reported_addresses = deploy::query_addresses(hosts);
+        const auto rows =
+            deploy::query_status(deploy::Hosts(hosts, scope), {.measures_usage = options.remote.usage});
         remote.output.print_status(rows);
         const bool is_fine = std::ranges::all_of(rows, &deploy::StatusRow::is_fine);
         // With `--format json`, the output is a single document.

@@ -104,6 +104,15 @@ std::string setup_path(const Deployment::Host& host) {
   return "machines/" + host.group + "/prepare.sh";
 }
 
+/// Returns the call of that script, with the addresses that the hosts have reported.
+Words setup_command(const Deployment::Host& host, const Scope& scope) {
+  Words words = {setup_path(host)};
+  for (const auto& [name, addresses] : scope.reported_addresses) {
+    words.push_back("--addresses=" + name + "=" + join(Words(addresses.begin(), addresses.end()), ","));
+  }
+  return words;
+}
+
 /// Returns `prefix` before each of `values`.
 Words prefixed(const std::string& prefix, Words values) {
   for (auto& value : values) value.insert(0, prefix);
@@ -299,7 +308,7 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   const auto& scope = hosts_.scope;
   const auto option = option_for(mode);
   auto entries = word_if(mode == ProbeMode::checks || mode == ProbeMode::plan_and_checks, "--checks");
-  entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--dry-run"}));
+  entries.push_back(probe_entry("setup", host_.group, concat({setup_command(host_, scope), {"--dry-run"}})));
   for (const auto* service : scope.services_on(name())) {
     // An option such as --init-volume requests a change, which a status would report as a difference.
     const auto options =
@@ -419,7 +428,7 @@ Answer HostClient::deliver(const Words& in_sync) const {
 }
 
 Answer HostClient::set_up() const {
-  return in_release("run", {setup_path(host_)});
+  return in_release("run", setup_command(host_, hosts_.scope));
 }
 
 Answer HostClient::install_docker() const {

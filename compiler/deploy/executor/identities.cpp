@@ -33,6 +33,27 @@ bool require_architecture(const Deployment::Host& host, const IdentityReport& id
   return false;
 }
 
+/// Returns the addresses of a report that are safe in a command line. runtime/prepare/isolation.sh validates
+/// them, and needs one more than it accepts to report an excess.
+Names addresses_in(const IdentityReport& identity) {
+  constexpr std::size_t max_count = 257, max_length = 39;
+  Names addresses;
+  for (const auto& text : identity.addresses) {
+    const bool is_plain = !text.empty() && text.find_first_not_of("0123456789abcdef.:") == std::string::npos;
+    if (is_plain && text.size() <= max_length && addresses.size() < max_count) addresses.insert(text);
+  }
+  return addresses;
+}
+
+/// Returns the hosts whose addresses the isolation needs.
+Names isolated_machines(const Deployment& cluster) {
+  Names machines;
+  for (const auto& host : cluster.hosts) {
+    if (cluster.has_isolation && !host.is_retired) machines.insert(host.name);
+  }
+  return machines;
+}
+
 }  // namespace
 
 bool require(const std::string& host, const Answer& answer, const EventSink& emit) {
@@ -90,6 +111,24 @@ Names KnownHosts::find_reachable(Names machines) {
   identify(unknown);
   std::erase_if(machines, [&](const auto& host) { return find(host) == nullptr; });
   return machines;
+}
+
+std::map<std::string, Names> KnownHosts::find_addresses() {
+  std::map<std::string, Names> addresses;
+  for (const auto& host : find_reachable(isolated_machines(hosts_.scope.cluster))) {
+    addresses[host] = addresses_in(*find(host));
+  }
+  return addresses;
+}
+
+std::map<std::string, Names> query_addresses(const Hosts& hosts) {
+  auto machines = isolated_machines(hosts.scope.cluster);
+  std::erase_if(machines, [&](const auto& host) { return !hosts.scope.hosts.contains(host); });
+  std::map<std::string, Names> addresses;
+  for (const auto& [host, answer] : on_each(hosts, machines, &HostClient::identify)) {
+    if (answer.ok()) addresses[host] = addresses_in(answer.identity);
+  }
+  return addresses;
 }
 
 void KnownHosts::identify(Names others) {

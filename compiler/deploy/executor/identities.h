@@ -33,6 +33,8 @@ class KnownHosts {
   void identify(Names others);
   /// Returns those of `machines` that answer and belong to this deployment. Identifies them if necessary.
   Names find_reachable(Names machines);
+  /// Returns `Scope::reported_addresses`. With `isolation`, that identifies the hosts outside the scope.
+  std::map<std::string, Names> find_addresses();
 
  private:
   const Hosts& hosts_;
@@ -40,6 +42,10 @@ class KnownHosts {
   Identities identities_;
   Names tried_;
 };
+
+/// Returns `Scope::reported_addresses` for the hosts of the scope that answer. Contacts none without
+/// `isolation`.
+std::map<std::string, Names> query_addresses(const Hosts& hosts);
 
 /// Returns whether an operation has succeeded. If not, emits an error unless the user has interrupted it.
 bool require(const std::string& host, const Answer& answer, const EventSink& emit);

@@ -148,6 +148,7 @@ class Session {
     // hosts.
     const auto& [relocations, suppressions] = scope_.cluster.intent;
     if ((!relocations.empty() || !suppressions.empty()) && !read_record()) return false;
+    scope_.reported_addresses = known_.find_addresses();
     const auto mode = is_judged() ? ProbeMode::plan_and_checks : ProbeMode::plan;
     if (!survey_.probe(lock_, mode) || !read_record() || !survey_.find_relocated_data()) {
       return false;
@@ -215,7 +216,8 @@ class Session {
     const Scope scope{.cluster = hosts_.scope.cluster,
                       .hosts = {host},
                       .overrides = hosts_.scope.overrides,
-                      .locked = hosts_.scope.hosts};
+                      .locked = hosts_.scope.hosts,
+                      .reported_addresses = known_.find_addresses()};
     const Hosts hosts(hosts_, scope);
     auto identities = identify_hosts(hosts, emit_);
     if (!identities) return false;

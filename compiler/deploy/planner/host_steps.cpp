@@ -4,6 +4,7 @@
 
 #include "compiler/deploy/planner/data_moves.h"
 #include "compiler/deploy/planner/route_names.h"
+#include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
@@ -219,7 +220,10 @@ class HostPlanner {
   void warn_about_private_proxy(const std::string& proxy) {
     const auto* identity = report_.find<IdentityReport>();
     if (!host_.has_private_proxy || identity == nullptr) return;
-    if (const auto found = std::ranges::find_if(identity->addresses, topology::is_public_address);
+    const auto is_public = [](const auto& one) {
+      return topology::is_ipv4(one) && topology::is_public_address(one);
+    };
+    if (const auto found = std::ranges::find_if(identity->addresses, is_public);
         found != identity->addresses.end()) {
       draft_.plan.findings.push_back({fmt::format(
           "warning: {}: proxy {} listens only on the private address {}; to accept requests on {}, set the "

@@ -41,6 +41,8 @@ struct Scope {
   Names unretired = {};  ///< the retired hosts in `absent` that did not answer, so nothing is removed there
   Names locked = {};     ///< the hosts that the command has locked, if that has a wider scope than this one
   Deployment::Intent intent = {};  ///< see `pending_intent`
+  /// The addresses that each host has reported, for the isolation. The hosts remember those that are missing.
+  std::map<std::string, Names> reported_addresses = {};
 
   /// Returns whether --skip-check or a pending suppression turns off the hosts' counterpart of a plan check.
   bool waives(const diagnostics::Code& code, const std::vector<std::string>& subjects) const;

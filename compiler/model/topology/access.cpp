@@ -9,12 +9,14 @@
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/own_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::topology {
 namespace {
@@ -38,15 +40,14 @@ DeclId original_of(const Model& model, DeclId id) {
   return found == model.replicas.end() ? id : found->second;
 }
 
-bool is_ipv4(const std::string& address) {
-  return !address.empty() && address.find_first_not_of("0123456789.") == std::string::npos;
+/// Returns the entry of a host in `Socket::open_hosts`. An agent need not declare its address.
+std::string key_of(const model::Host& host) {
+  return is_ipv4(host.address) ? host.address : host.name;
 }
 
-/// Returns "db:5432", "dns:53/udp" or "media:10000-10020/udp".
-std::string destination_name(ServiceView service, PortView port) {
-  const auto first = *reachable_number(port);
-  const auto range = port.last() ? fmt::format("-{}", first + *port.last() - *port.listen()) : "";
-  return fmt::format("{}:{}{}{}", service->name, first, range, port.protocol() == "udp" ? "/udp" : "");
+/// Returns whether `text` is an IPv4 address at which a container can reach something other than itself.
+bool is_remote_address(const std::string& text) {
+  return is_ipv4(text) && !text.starts_with("127.") && !text.starts_with("0.");
 }
 
 class MatrixBuilder {
@@ -72,12 +73,14 @@ class MatrixBuilder {
   void add_hosts(DeclId group) {
     for (const auto id : model_.hosts_of(group)) {
       const auto& host = model_.hosts[id];
+      const bool is_agent = model_[group].kind == BlockType::slaves;
+      host_keys_[host.name] = key_of(host);
+      all_hosts_.insert(key_of(host));
+      if (is_agent) agents_.open_hosts.insert(key_of(host));
       if (!is_ipv4(host.address)) continue;
-      address_of_[host.name] = host.address;
-      host_addresses_.insert(host.address);
       result_.addresses.insert(host.address);
       if (is_ipv4(host.public_address)) result_.addresses.insert(host.public_address);
-      if (model_[group].kind == BlockType::slaves) agent_addresses_.insert(host.address);
+      if (is_agent) agents_.addresses.insert(host.address);
     }
   }
 
@@ -118,13 +121,13 @@ class MatrixBuilder {
       const auto& host = model_.hosts[*id];
       const auto address = model::taken_port(model_, service, *port.raw(), *id).value().address;
       std::vector addresses{address};
-      if (address == model::everywhere && is_ipv4(host.address)) {
-        socket.open_hosts.insert(host.address);
+      if (address == model::everywhere) {
+        socket.open_hosts.insert(key_of(host));
         addresses = {host.address, host.public_address,
                      proxy_of(destination.service).vip().address().value_or("")};
       }
       std::ranges::copy_if(addresses, std::inserter(socket.addresses, socket.addresses.end()),
-                           [](const auto& one) { return is_ipv4(one) && !one.starts_with("127."); });
+                           is_remote_address);
     }
     result_.addresses.insert(socket.addresses.begin(), socket.addresses.end());
     destination.sockets.push_back(std::move(socket));
@@ -138,7 +141,10 @@ class MatrixBuilder {
 
   /// Grants a socket that is not a declared port.
   void grant_socket(const std::string& name, DeclId service, Socket socket, Span span) {
-    result_.destinations.try_emplace(name, Destination{service, false, {std::move(socket)}, {span}});
+    const bool is_outbound =
+        socket.addresses.size() == 1 && !result_.addresses.contains(*socket.addresses.begin());
+    result_.destinations.try_emplace(name,
+                                     Destination{service, false, {std::move(socket)}, {span}, is_outbound});
     grant(name, span);
   }
 
@@ -175,10 +181,18 @@ class MatrixBuilder {
     });
   }
 
-  /// Grants a port on an address of the cluster. If a service declares it, that counts as a reference to it.
+  /// Grants a port on an address, or on a host without one. If a service declares it, that counts as a
+  /// reference to it. Only the hosts know whether an address that the source does not declare is one of
+  /// theirs.
   void grant_address(const std::string& address, std::int64_t number, Span span) {
-    if (!result_.addresses.contains(address)) return;
-    const Socket wanted{.first = number, .last = number, .addresses = {address}};
+    Socket wanted{.first = number, .last = number};
+    if (is_remote_address(address)) {
+      wanted.addresses = {address};
+    } else if (all_hosts_.contains(address)) {
+      wanted.open_hosts = {address};
+    } else {
+      return;
+    }
     bool is_declared = false;
     for (const auto& [name, destination] : result_.destinations) {
       if (destination.is_declared &&
@@ -191,23 +205,41 @@ class MatrixBuilder {
     if (!is_declared) grant_socket(fmt::format("{}:{}", address, number), {}, wanted, span);
   }
 
-  /// Grants each "HOST:PORT" in `text` whose HOST is an address, a host or a service of the cluster.
+  /// Grants each "HOST:PORT" and each URL in `text` whose host is an address or a name of the cluster.
   void grant_endpoints(std::string_view text, Span span) {
-    if (text.find(':') == std::string_view::npos) return;
-    const auto domain = "." + model::ClusterView(model_[model_.cluster]).domain().value_or("");
-    const auto words = words_in(text);
-    for (std::size_t i = 1; i < words.size(); ++i) {
-      const auto* end = words[i - 1].data() + words[i - 1].size();
-      const auto number = *end == ':' && end + 1 == words[i].data() ? parse_integer(words[i]) : std::nullopt;
-      if (!number || *number < Socket().first || *number > Socket().last) continue;
-      std::string host(words[i - 1]);
-      if (host.ends_with(domain) && !address_of_.contains(host)) host.resize(host.size() - domain.size());
-      grant_address(address_of_.contains(host) ? address_of_.at(host) : host, *number, span);
-      if (!service_named_.contains(host)) continue;
-      const auto target = service_named_.at(host);
-      for (const auto& [key, port] : ServiceView(model_[target]).ports()) {
-        if (port.listen() == *number || port.host_port() == *number) grant_port(target, key, span);
+    for (const auto& endpoint : endpoints_in(text)) {
+      if (!endpoint.is_port_implied) {
+        grant_endpoint(endpoint.host, endpoint.port, span);
+        continue;
       }
+      // The program may add a port to such a URL, so it does not narrow a reference.
+      const auto narrowed = narrowed_;
+      grant_endpoint(endpoint.host, endpoint.port, span);
+      narrowed_ = narrowed;
+    }
+  }
+
+  void grant_endpoint(std::string host, std::int64_t number, Span span) {
+    for (const auto address : client_.extra_hosts()[host].variants()) grant_address(*address, number, span);
+    grant_routes(host, number, span);
+
+    const auto domain = "." + model::ClusterView(model_[model_.cluster]).domain().value_or("");
+    if (host.ends_with(domain) && !host_keys_.contains(host)) host.resize(host.size() - domain.size());
+    grant_address(host_keys_.contains(host) ? host_keys_.at(host) : host, number, span);
+    if (!service_named_.contains(host)) return;
+    const auto target = service_named_.at(host);
+    for (const auto& [key, port] : ServiceView(model_[target]).ports()) {
+      if (port.listen() == number || port.host_port() == number) grant_port(target, key, span);
+    }
+  }
+
+  /// Grants a listener of each proxy that has a route for `host`. One for HTTP may redirect to HTTPS.
+  void grant_routes(const std::string& host, std::int64_t number, Span span) {
+    for (const auto proxy : model::all<model::ProxyView>(model_)) {
+      if (!is_name_of_proxy(model_, proxy, host)) continue;
+      const auto https = proxy.port() == number ? proxy.tls().port().value_or(number) : number;
+      grant_ports(model_.id_of(proxy), span,
+                  [&](PortView port) { return port.listen() == number || port.listen() == https; });
     }
   }
 
@@ -220,7 +252,7 @@ class MatrixBuilder {
 
   /// A scheduler chooses the hosts and the ports of its tasks.
   void grant_agents(Span span) {
-    if (!agent_addresses_.empty()) grant_socket("(agents):*", {}, {.addresses = agent_addresses_}, span);
+    if (!agents_.open_hosts.empty()) grant_socket("(agents):*", {}, agents_, span);
   }
 
   // Clients
@@ -229,18 +261,29 @@ class MatrixBuilder {
     const ServiceView client(model_[id]);
     grants_ = &result_.clients[client->name];
     narrowed_.clear();
+    client_ = client;
 
     grant_everything(original_of(model_, id), client->span);
     for (const auto entry : client.links()) grant_everything(*entry, entry.span());
-    for (const auto number : client.host_links()) {
-      grant_socket(fmt::format("*:{}", *number), {},
-                   {"any", *number, *number, false, result_.addresses, host_addresses_}, number.span());
-    }
     for (const auto& setting : settings_of(model_, client)) grant_endpoints(setting.text, setting.span);
     for (const auto& [label, route] : proxy_of(id).route()) add_route(route);
     add_references(id);
+    add_host_links(client);  // after the references, which these must not narrow
     add_name_servers(client);
     add_schedulers(id);
+  }
+
+  void add_host_links(ServiceView client) {
+    for (const auto entry : client.host_links()) {
+      const auto link = parse_host_link(entry.text().value_or(""));
+      if (!link) continue;  // the Docker backend reports it
+      if (link->address.empty()) {
+        grant_socket(fmt::format("*:{}", link->port), {},
+                     {"any", link->port, link->port, false, result_.addresses, all_hosts_}, entry.span());
+      } else {
+        grant_address(link->address, link->port, entry.span());
+      }
+    }
   }
 
   /// Grants what the fields of a service and of its images read. A client that names a port of a service gets
@@ -297,7 +340,7 @@ class MatrixBuilder {
       if (key) grant_port(routed->owner, *key, route.span());
     } else if (!is_private(routed)) {
       for (const auto id : service.on()) {
-        grant_address(routed.address().at(*id).value_or(model_.hosts[*id].address), *number, own.span());
+        grant_address(routed.address().at(*id).value_or(key_of(model_.hosts[*id])), *number, own.span());
       }
     } else {
       for (const auto id : instances_[routed->owner]) {
@@ -312,7 +355,10 @@ class MatrixBuilder {
   void add_surge_ports(ServiceView service, PortView routed, Span span) {
     if (is_private(routed) || !overlap_blocker(model_, service).empty()) return;
     Socket socket{.protocol = "tcp", .first = first_surge_port};
-    for (const auto id : service.on()) socket.addresses.insert(model_.hosts[*id].address);
+    for (const auto id : service.on()) {
+      const auto key = key_of(model_.hosts[*id]);
+      (is_ipv4(key) ? socket.addresses : socket.open_hosts).insert(key);
+    }
     const auto name = fmt::format("{}.surge:{}-{}", service->name, socket.first, socket.last);
     grant_socket(name, routed->owner, std::move(socket), span);
   }
@@ -352,13 +398,15 @@ class MatrixBuilder {
 
   const Model& model_;
   AccessMatrix result_;
-  std::map<std::string, std::string> address_of_;  ///< by the name of a host
-  std::set<std::string> host_addresses_, agent_addresses_;
+  std::map<std::string, std::string> host_keys_;  ///< the results of `key_of`, by the name of the host
+  std::set<std::string> all_hosts_;               ///< the same
+  Socket agents_;                                 ///< all ports of the agents
   std::map<std::string, DeclId> service_named_;
   std::map<DeclId, std::vector<DeclId>> instances_;  ///< the services that run a declared service or proxy
   std::map<DeclId, std::vector<const model::AddressUse*>> uses_;  ///< by their reader
 
-  AccessMatrix::Grants* grants_ = nullptr;  ///< those of the current client
+  ServiceView client_;                      ///< the current one
+  AccessMatrix::Grants* grants_ = nullptr;  ///< those of that client
   std::set<DeclId> narrowed_;               ///< the services of which it names a port
 };
 
@@ -394,9 +442,26 @@ std::vector<Bypass> bypasses_of(const Model& model, ServiceView service) {
 
 bool Socket::overlaps(const Socket& other) const {
   const bool has_protocol = protocol == other.protocol || protocol == "any" || other.protocol == "any";
+  const auto intersect = [](const auto& some, const auto& others) {
+    return std::ranges::any_of(some, [&](const auto& one) { return others.contains(one); });
+  };
   return has_protocol && first <= other.last && other.first <= last &&
-         std::ranges::any_of(addresses,
-                             [&](const auto& address) { return other.addresses.contains(address); });
+         (intersect(addresses, other.addresses) || intersect(open_hosts, other.open_hosts));
+}
+
+std::optional<HostLink> parse_host_link(const std::string& text) {
+  const auto parts = split(text, ":");
+  if (parts.empty() || parts.size() > 2) return std::nullopt;
+  const HostLink link{parts.size() == 2 ? parts.front() : "", parse_integer(parts.back()).value_or(0)};
+  if (parts.size() == 2 && !is_remote_address(link.address)) return std::nullopt;
+  if (link.port < Socket().first || link.port > Socket().last) return std::nullopt;
+  return link;
+}
+
+std::string destination_name(ServiceView service, PortView port) {
+  const auto first = *reachable_number(port);
+  const auto range = port.last() ? fmt::format("-{}", first + *port.last() - *port.listen()) : "";
+  return fmt::format("{}:{}{}{}", service->name, first, range, port.protocol() == "udp" ? "/udp" : "");
 }
 
 AccessMatrix access_matrix(const Model& model) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,13 +27,22 @@ struct Bypass {
 };
 std::vector<Bypass> bypasses_of(const model::Model& model, model::ServiceView service);
 
+/// An entry of `host_links`.
+struct HostLink {
+  std::string address;  ///< empty for all hosts
+  std::int64_t port;
+};
+/// Parses "PORT" or "ADDRESS:PORT". Returns std::nullopt for anything else.
+std::optional<HostLink> parse_host_link(const std::string& text);
+
 /// A range of ports, either in the containers of a service or on addresses of the hosts.
 struct Socket {
   std::string protocol = "any";  ///< "tcp", "udp", or "any" for both
   std::int64_t first = 1, last = 65535;
-  bool is_in_container = false;           ///< only a client on the same host and network can reach it
-  std::set<std::string> addresses = {};   ///< empty if `is_in_container`
-  std::set<std::string> open_hosts = {};  ///< the `address` of each host that has it on all of its addresses
+  bool is_in_container = false;          ///< only a client on the same host and network can reach it
+  std::set<std::string> addresses = {};  ///< empty if `is_in_container`
+  /// The hosts that have it on all of their addresses: the `address` of each, or else its name.
+  std::set<std::string> open_hosts = {};
 
   bool overlaps(const Socket& other) const;
 };
@@ -43,6 +53,8 @@ struct Destination {
   bool is_declared = false;  ///< it is an entry of the service's `ports`
   std::vector<Socket> sockets = {};
   std::vector<Span> origins = {};
+  bool is_outbound =
+      false;  ///< its address is not in `AccessMatrix::addresses`, but a host may still have it
 };
 
 struct AccessMatrix {
@@ -53,8 +65,11 @@ struct AccessMatrix {
   /// hosts, and "10.0.0.1:22" for that of one.
   std::map<std::string, Destination, NaturalLess> destinations;
   std::map<std::string, Grants> clients;  ///< by the name of each service and job that `is_isolated`
-  std::set<std::string> addresses;        ///< all IPv4 addresses of the cluster
+  std::set<std::string> addresses;        ///< the IPv4 addresses that the source gives the cluster
 };
+
+/// Returns the name of a declared port: "db:5432", "dns:53/udp" or "media:10000-10020/udp".
+std::string destination_name(model::ServiceView service, model::PortView port);
 
 /// Computes the matrix of a valid model, after the backends have added their services. It has no clients if
 /// the isolation is off.

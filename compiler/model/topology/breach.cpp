@@ -10,6 +10,9 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/access.h"
 #include "compiler/model/topology/links.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/own_names.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::topology {
@@ -74,9 +77,8 @@ void add_exceptions(const Model& model, ServiceView service, Breach& breach) {
 
 /// Returns whether packets of the intruder can get to a destination at all.
 bool has_path(const Model& model, ServiceView intruder, const Destination& destination) {
-  if (std::ranges::any_of(destination.sockets, [](const auto& one) { return !one.addresses.empty(); })) {
-    return true;
-  }
+  const auto is_on_host = [](const Socket& one) { return !one.addresses.empty() || !one.open_hosts.empty(); };
+  if (std::ranges::any_of(destination.sockets, is_on_host)) return true;
   return intruder && destination.service.valid() &&
          model::share_a_host(model, model.id_of(intruder), destination.service) &&
          (intruder.network() == "host" ||
@@ -100,8 +102,11 @@ AccessMatrix::Grants effective_grants(const AccessMatrix& matrix, const std::str
   return grants;
 }
 
-void add_ports(const Model& model, ServiceView service, Breach& breach) {
-  const auto matrix = access_matrix(model);
+Breach::Port port_of(const Model& model, const std::string& name, DeclId target, Span reference) {
+  return {name, target, reference, target.valid() && model::unauthenticated(model, model[target]).exists()};
+}
+
+void add_ports(const Model& model, const AccessMatrix& matrix, ServiceView service, Breach& breach) {
   const bool is_confined = breach.exceptions.empty();
   const auto grants = is_confined ? effective_grants(matrix, service->name) : AccessMatrix::Grants();
   for (const auto& [name, destination] : matrix.destinations) {
@@ -110,10 +115,82 @@ void add_ports(const Model& model, ServiceView service, Breach& breach) {
     if (!is_open || !has_path(model, service, destination)) continue;
     const auto target = destination.service;
     if (target == breach.workload && !destination.is_declared) continue;
-    breach.ports.push_back({name, target, is_confined ? grants.at(name) : Span{},
-                            target.valid() && model::unauthenticated(model, model[target]).exists()});
+    auto& ports = destination.is_outbound ? breach.outbound_ports : breach.ports;
+    ports.push_back(port_of(model, name, target, is_confined ? grants.at(name) : Span{}));
   }
   if (!is_confined) breach.ports.push_back({"*:*", {}, {}});
+}
+
+/// Returns the ports to which a route forwards. A server that is a declared port has the name of that port.
+std::vector<Breach::Port> ports_behind(const Model& model, const AccessMatrix& matrix,
+                                       model::RouteView route) {
+  std::vector<Breach::Port> found;
+  for (const auto routed : ports_of(route)) {
+    for (const auto port : replica_ports(model, routed)) {
+      const auto& owner = model[port->owner];
+      const auto service = model::as<ServiceView>(owner);
+      const auto name = service ? destination_name(service, port) : owner.name + ":" + port->key;
+      found.push_back(port_of(model, name, port->owner, route.span()));
+    }
+  }
+  for (const auto server : servers_of(route)) {
+    const auto count = found.size();
+    for (const auto& endpoint : endpoints_in(*server)) {
+      Socket wanted{"tcp", endpoint.port, endpoint.port, false, addresses_of_name(model, endpoint.host)};
+      wanted.addresses.insert(endpoint.host);
+      const auto is_wanted = [&](const Socket& socket) { return wanted.overlaps(socket); };
+      for (const auto& [name, destination] : matrix.destinations) {
+        if (destination.is_declared && std::ranges::any_of(destination.sockets, is_wanted)) {
+          found.push_back(port_of(model, name, destination.service, route.span()));
+        }
+      }
+    }
+    if (found.size() == count) found.push_back(port_of(model, *server, {}, route.span()));
+  }
+  return found;
+}
+
+/// Returns the routes of the proxy that listens on `port`, by their labels. A client chooses the host name of
+/// its requests, so it can use all that share the port.
+std::map<std::string, model::RouteView> routes_on(const Model& model, const Breach::Port& port) {
+  std::map<std::string, model::RouteView> routes;
+  const auto runner = model.runners.find(port.service);
+  if (runner == model.runners.end()) return routes;
+  const auto proxy = model::as<model::ProxyView>(model[runner->second]);
+  const auto is_port = [&](std::int64_t number) {
+    return port.name == fmt::format("{}:{}", model[port.service].name, number);
+  };
+  const bool is_shared = is_port(proxy.port().value_or(0)) || is_port(proxy.tls().port().value_or(0));
+  for (const auto& [label, route] : proxy.route()) {
+    for (const auto& pattern : patterns_of(label, route)) {
+      if (pattern.port == 0 ? is_shared : is_port(pattern.port)) routes.emplace(label, route);
+    }
+  }
+  return routes;
+}
+
+/// Follows the routes from the ports of the intruder, also through further proxies.
+void add_forwarded(const Model& model, const AccessMatrix& matrix, Breach& breach) {
+  std::set<std::pair<DeclId, std::string>> followed;  // proxies and labels
+  auto reached = breach.ports;
+  for (std::size_t i = 0; i < reached.size(); ++i) {
+    const auto proxy = reached[i].service;
+    for (const auto& [label, route] : routes_on(model, reached[i])) {
+      if (!followed.emplace(proxy, label).second) continue;
+      for (const auto& port : ports_behind(model, matrix, route)) {
+        breach.forwarded.push_back({port, model[proxy].name, label});
+        reached.push_back(port);
+      }
+    }
+  }
+}
+
+Breach::Outbound outbound_of(const Model& model, ServiceView service, const Breach& breach) {
+  if (!breach.exceptions.empty()) return Breach::Outbound::all;
+  const auto networks = model::ClusterView(model[model.cluster]).networks();
+  const auto is_internal = [&](const std::string& name) { return networks[name].internal().is_true(); };
+  return std::ranges::all_of(networks_of(service), is_internal) ? Breach::Outbound::none
+                                                                : Breach::Outbound::except_link_local;
 }
 
 void add_data(const Model& model, model::Workload workload, Breach& breach) {
@@ -137,6 +214,12 @@ void add_data(const Model& model, model::Workload workload, Breach& breach) {
 
 }  // namespace
 
+std::string_view describe(Breach::Outbound outbound) {
+  if (outbound == Breach::Outbound::none) return "none";
+  return outbound == Breach::Outbound::all ? "all addresses outside the cluster, including link-local ones"
+                                           : "all addresses outside the cluster, except for link-local ones";
+}
+
 std::vector<DeclId> breachable(const Model& model) {
   std::vector<DeclId> all;
   for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job}) {
@@ -153,8 +236,13 @@ std::optional<Breach> breach_of(const Model& model, const std::string& name) {
     const auto workload =
         declaration.kind == schema::BlockType::job ? model::as_service(declaration) : declaration;
     add_data(model, model::Workload(workload), breach);
-    add_exceptions(model, model::as<ServiceView>(declaration), breach);
-    add_ports(model, model::as<ServiceView>(declaration), breach);
+    const auto service = model::as<ServiceView>(declaration);
+    const auto matrix = access_matrix(model);
+    add_exceptions(model, service, breach);
+    add_ports(model, matrix, service, breach);
+    add_forwarded(model, matrix, breach);
+    breach.outbound = outbound_of(model, service, breach);
+    if (breach.outbound == Breach::Outbound::none) breach.outbound_ports.clear();
     return breach;
   }
   return std::nullopt;

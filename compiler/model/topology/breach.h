@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "compiler/model/model.h"
@@ -16,6 +17,13 @@ struct Breach {
     Span reference;         ///< unknown if the intruder needs none
     bool is_unauthenticated = false;
   };
+  /// A destination to which a proxy forwards the intruder's requests or connections.
+  struct Forwarded {
+    Port port;  ///< "APP:PORT_NAME" for an app. Its `reference` is the route.
+    std::string proxy, route;
+  };
+  /// The addresses outside the cluster to which the intruder can connect without a reference.
+  enum class Outbound { none, except_link_local, all };
   struct Volume {
     model::DeclId id;
     std::string storage;  ///< the host path or the Docker volume; empty if a scheduler chooses it
@@ -26,9 +34,15 @@ struct Breach {
   /// The reasons why the isolation does not confine the intruder, such as "it uses the network of its host".
   std::vector<std::string> exceptions = {};
   std::vector<Port> ports = {};
+  std::vector<Forwarded> forwarded = {};
+  Outbound outbound = Outbound::none;
+  std::vector<Port> outbound_ports = {};  ///< the references to addresses that the cluster does not declare
   std::vector<model::DeclId> secrets = {};
   std::vector<Volume> volumes = {};
 };
+
+/// Returns a phrase such as "all addresses outside the cluster, except for link-local ones".
+std::string_view describe(Breach::Outbound outbound);
 
 /// Returns the services, jobs and apps of a cluster.
 std::vector<model::DeclId> breachable(const model::Model& model);

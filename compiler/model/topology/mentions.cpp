@@ -58,6 +58,16 @@ bool may_be_port_of(model::Workload target, std::int64_t number) {
   return !target.is_app() && target.ports().empty() && number >= lowest_likely_port;
 }
 
+/// Returns the default port of the URL whose host follows `before`, or std::nullopt if there is no such URL.
+std::optional<std::int64_t> implied_port(std::string_view before) {
+  constexpr std::int64_t http_port = 80, https_port = 443;
+  if (before.ends_with('@')) before = before.substr(0, before.find_last_of("/ \n") + 1);  // without the user
+  const auto scheme = to_lower(before.substr(before.size() - std::min(before.size(), sizeof "https://")));
+  if (scheme.ends_with("http://") || scheme.ends_with("ws://")) return http_port;
+  if (scheme.ends_with("https://") || scheme.ends_with("wss://")) return https_port;
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service) {
@@ -81,6 +91,25 @@ std::vector<std::string_view> words_in(std::string_view text) {
     at = end;
   }
   return words;
+}
+
+std::vector<MentionedEndpoint> endpoints_in(std::string_view text) {
+  constexpr std::int64_t last_port = 65535;
+  std::vector<MentionedEndpoint> found;
+  if (text.find(':') == std::string_view::npos) return found;
+  const auto words = words_in(text);
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const auto start = static_cast<std::size_t>(words[i].data() - text.data());
+    const auto after = text.substr(start + words[i].size());
+    if (!after.starts_with(':')) {
+      const auto port = implied_port(text.substr(0, start));
+      if (port && !after.starts_with('@')) found.push_back({to_lower(words[i]), *port, true});
+    } else if (i + 1 < words.size() && words[i + 1].data() == after.data() + 1) {
+      const auto port = parse_integer(words[i + 1]).value_or(0);
+      if (port >= 1 && port <= last_port) found.push_back({to_lower(words[i]), port, false});
+    }
+  }
+  return found;
 }
 
 bool is_used_as_host(const Setting& setting, std::string_view word, model::Workload target) {

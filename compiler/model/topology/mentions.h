@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,14 @@ std::vector<Setting> settings_of(const model::Model& model, model::ServiceView s
 
 /// Returns the words of `text` that could be names of declarations or numbers. They point into `text`.
 std::vector<std::string_view> words_in(std::string_view text);
+
+/// A "HOST:PORT", or the host of an HTTP or WebSocket URL.
+struct MentionedEndpoint {
+  std::string host;  ///< in lowercase
+  std::int64_t port;
+  bool is_port_implied;  ///< by the scheme of the URL
+};
+std::vector<MentionedEndpoint> endpoints_in(std::string_view text);
 
 /// Returns whether `word`, which is the name of `target` and points into `setting.text`, is used as a host:
 /// in `DB_HOST=db`, `-h db`, `db:5432` or a URL such as `postgres://user@db/shop`.

@@ -5,10 +5,15 @@
 #include <algorithm>
 #include <bit>
 
+#include "compiler/model/validation/string_types.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
+
+bool is_ipv4(std::string_view text) {
+  return sema::validate_string_type(schema::Scalar::address, text).empty();
+}
 
 std::uint32_t address_number(std::string_view address) {
   std::uint32_t number = 0;

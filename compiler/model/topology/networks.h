@@ -11,6 +11,9 @@
 
 namespace herdc::topology {
 
+/// Returns whether `text` is a dotted IPv4 address without leading zeros.
+bool is_ipv4(std::string_view text);
+
 /// Converts a valid dotted IPv4 address to a number in host byte order, and back.
 std::uint32_t address_number(std::string_view address);
 std::string address_text(std::uint32_t number);

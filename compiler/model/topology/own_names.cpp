@@ -68,10 +68,7 @@ class NameSearch {
   }
 
   bool leads_to(model::ProxyView proxy, const std::string& name) const {
-    if (name == in_domain(proxy->name)) return true;
-    for (const auto& [pattern, span] : host_names(proxy)) {
-      if (covers_name(pattern, name)) return true;
-    }
+    if (is_name_of_proxy(model_, proxy, name)) return true;
     return std::ranges::any_of(model::all<model::AppView>(model_),
                                [&](auto app) { return name == in_domain(dns_labels(*app)); });
   }
@@ -116,6 +113,11 @@ const model::Host* host_named(const model::Model& model, const std::string& name
            (name == host.name || name == host.name + suffix);
   });
   return found == model.hosts.end() ? nullptr : &*found;
+}
+
+bool is_name_of_proxy(const model::Model& model, model::ProxyView proxy, const std::string& name) {
+  const auto covers = [&](const auto& entry) { return covers_name(entry.first, name); };
+  return name == proxy->name + "." + domain_of(model) || std::ranges::any_of(host_names(proxy), covers);
 }
 
 std::set<std::string> addresses_of_name(const model::Model& model, const std::string& name) {

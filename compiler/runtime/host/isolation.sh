@@ -2,24 +2,26 @@
 # The firewall rules that let a container connect only to the ports that its source references.
 #
 # The first four bytes of a container's MAC address identify its service. ebtables, the only one to see the MAC address
-# of a destination, marks the packets that the source allows. iptables refuses each other new connection to the cluster.
+# of a destination, marks the packets that the source allows. iptables refuses each other new connection to the cluster
+# or to a link-local address.
 # These files in the firewall's directory start with the deployment's first name:
 #
 #   isolation.host.rules    refuses connections. Without this file, the others have no effect.
 #   SERVICE.access.rules    marks those that the service may open, and records those that it may not
 #   SERVICE.exempt.rules    suspends the isolation on this host, because the service's container has no such address
-import common/blocks common/cluster_hosts common/project common/this_host host/firewall host/ownership
+import common/blocks common/cluster_hosts common/project common/this_host host/addresses host/firewall host/ownership
 
 readonly allowed_mark=0x1000000
 readonly local_mark=0x2000000 # allowed if the destination is an address of this host
 readonly refused_mark=0x4000000
+readonly reported_mark=0x8000000 # allowed if the destination is a further address of another host
 readonly service_mask=ff:ff:ff:ff:00:00
 
 is_isolated='' # set by the script of a service, of a job or of a host
 
 # The values of the generated isolation.conf, once load_isolation has run.
 isolation_mode=''              # report or enforce
-isolated_blocks=()             # the CIDR blocks with all addresses of the cluster
+isolated_blocks=()             # the CIDR blocks with the addresses that the source declares
 declare -gA sockets_of=()      # a line "PROTOCOL PORTS PLACE" for each socket, by the name of its destination
 declare -gA link_of=()         # the entry of `links` that opens all ports of a service, by its name
 declare -gA client_hosts=()    # these three are by the name of a service or a job
@@ -36,7 +38,7 @@ load_isolation() {
 
 # destination NAME PROTOCOL PORTS PLACE...: adds sockets to a destination. isolation.conf calls this. PROTOCOL is tcp,
 # udp or any, and PORTS is FIRST:LAST. A PLACE is container:SERVICE, a CIDR block, or local:BLOCK for all addresses of
-# the hosts in that block.
+# the hosts in that block. For a host without a declared address, it is local:NAME.
 destination() {
   local name=$1 protocol=$2 ports=$3 place
   for place in "${@:4}"; do
@@ -44,8 +46,26 @@ destination() {
   done
 }
 
+# is_host_at HOST PLACE: tests whether a PLACE that starts with `local:` includes a host.
+is_host_at() {
+  local declared=${host_address[$1]-} hosts=${2#local:}
+  if [[ $hosts == */* ]]; then
+    [[ -n $declared ]] && is_in_blocks "$declared" "$hosts"
+  else
+    [[ $hosts == "$1" ]]
+  fi
+}
+
+# place_chain PLACE: returns in REPLY the chain of ebtables that marks the packets to the further addresses of such a
+# PLACE. isolation.host.rules fills it, so that the rules of a service do not change with those addresses.
+place_chain() {
+  bridge_of "$first_name $1"
+  REPLY=HERD-ISO-${REPLY##*-}
+}
+
 # mac_prefix_of SERVICE: returns in REPLY the bytes with which the MAC addresses of its containers start. The two lowest
-# bits of the first one mean a locally administered unicast address.
+# bits of the first one mean a locally administered unicast address. The compiler refuses two names with the same
+# result; see backend/docker/isolation.cpp.
 mac_prefix_of() {
   local name=$1 digest
   if [[ -z ${mac_prefixes[$name]-} ]]; then
@@ -74,23 +94,81 @@ isolate_network() {
 
 # --- The rules of the host ---
 
-# Prints the contents of isolation.host.rules.
+# Prints the contents of isolation.host.rules. Needs `reported_addresses`.
 print_host_isolation() {
   local block chain
   isolation_chain
   chain=$REPLY
   echo "ebtables/nat -I PREROUTING -j HERD-ISO"
   isolate_network "herd-$first_name"
+  print_name_resolution "$chain"
   print_examination iptables icmp "$chain"
   print_examination ip6tables ipv6-icmp "$chain"
-  for block in "${isolated_blocks[@]}"; do
+  for block in "${isolated_blocks[@]}" 169.254.0.0/16; do
     echo "iptables/mangle -A $chain -d $block -g $chain-DENY"
   done
+  echo "ip6tables/mangle -A $chain -d fe80::/10 -g $chain-DENY"
+  print_reported_rules "$chain"
   if [[ $isolation_mode == enforce ]]; then
     print_translation_guard "$chain"
     print_refusal iptables "$chain-DENY"
     print_refusal ip6tables "$chain-DENY"
   fi
+}
+
+# print_name_resolution CHAIN: prints the rules that let each container query the name servers of this host. They come
+# first, so no address that another host reports can stop that. Clouds have theirs on a link-local address.
+print_name_resolution() {
+  local chain=$1 server table protocol
+  local -a tables
+  for server in 169.254.0.0/16 $(print_name_servers); do
+    tables=(iptables/{mangle,nat})
+    if [[ $server == *:* ]]; then
+      tables=(ip6tables/mangle)
+    fi
+    for table in "${tables[@]}"; do
+      for protocol in tcp udp; do
+        echo "$table -A $chain -p $protocol -m conntrack --ctorigdst $server --ctorigdstport 53 -j RETURN"
+      done
+    done
+  done
+}
+
+# print_reported_rules CHAIN: prints the rules for the further addresses of the other hosts. They come last, so a host
+# opens nothing by reporting an address that an earlier rule refuses, such as that of a container.
+print_reported_rules() {
+  local chain=$1 name ip program place
+  local -a places
+  local -A reporters=()
+  for name in "${!reported_addresses[@]}"; do
+    for ip in ${reported_addresses[$name]}; do
+      reporters[$ip]+=" $name"
+    done
+  done
+  ((${#reporters[@]} > 0)) || return 0
+
+  mapfile -t places < <(printf %s "${sockets_of[@]}" | awk '$3 ~ /^local:/ { print $3 }' | sort -u)
+  for ip in $(printf '%s\n' "${!reporters[@]}" | sort); do
+    program=iptables
+    if [[ $ip == *:* ]]; then
+      program=ip6tables
+    fi
+    echo "$program/mangle -A $chain -d $ip -m mark ! --mark $reported_mark/$reported_mark -g $chain-DENY"
+    [[ $program == iptables ]] || continue
+    for place in "${places[@]}"; do
+      are_all_at "${reporters[$ip]}" "$place" || continue
+      place_chain "$place"
+      echo "ebtables/nat -A $REPLY -p IPv4 --ip-dst $ip -j mark --mark-or $reported_mark --mark-target CONTINUE"
+    done
+  done
+}
+
+# are_all_at HOSTS PLACE: one host is not enough, because it could open its ports on an address of another one.
+are_all_at() {
+  local name
+  for name in $1; do
+    is_host_at "$name" "$2" || return 1
+  done
 }
 
 # print_examination PROGRAM ICMP CHAIN: prints the rules that find the connections without a reference on this host.
@@ -182,7 +260,7 @@ print_access_rules() {
 # print_grants SERVICE CHAIN: prints the rules that mark the packets which a service may send. Docker has not translated
 # their destination yet.
 print_grants() {
-  local name=$1 chain=$2 target protocol ports place match mark
+  local name=$1 chain=$2 target protocol each ports place match mark
   local -a targets
   read -r -a targets <<<"${client_access[$name]-}"
   for target in "${targets[@]}"; do
@@ -194,13 +272,17 @@ print_grants() {
           match=" -d $REPLY:00:00/$service_mask"
           ;;
         local:*)
-          is_in_blocks "$address" "${place#*:}" || continue
+          place_chain "$place"
+          for each in ${protocol/any/tcp udp}; do
+            echo "ebtables/nat -A $chain -p IPv4 --ip-proto $each --ip-dport $ports -j $REPLY"
+          done
+          is_host_at "$host" "$place" || continue
           match='' mark=$local_mark
           ;;
         *) match=" --ip-dst $place" ;;
       esac
-      for protocol in ${protocol/any/tcp udp}; do
-        echo "ebtables/nat -A $chain -p IPv4$match --ip-proto $protocol --ip-dport $ports" \
+      for each in ${protocol/any/tcp udp}; do
+        echo "ebtables/nat -A $chain -p IPv4$match --ip-proto $each --ip-dport $ports" \
           "-j mark --mark-or $mark --mark-target CONTINUE"
       done
     done < <(printf %s "${sockets_of[$target]-}")

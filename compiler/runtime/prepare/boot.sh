@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The boot unit, the unit of group/watcher.sh, and the unit that restores /etc/hosts.
+# The boot unit, the unit of group/watcher.sh, and the units that restore /etc/hosts and the firewall rules.
 #
 # dockerd starts the containers by itself. The boot unit then runs the group's up script, which recovers from
 # operations that a power failure interrupted and logs unhealthy services to the journal. The units reach the generated
@@ -13,6 +13,8 @@ prepare_boot() {
   link_generated_directory
   if has_systemd; then
     prepare_names_unit "$group_name"
+    firewall_unit_text "$group_name"
+    run_unit "herd-$first_name.firewall.service" "$REPLY"
   fi
   [[ -n $unit ]] || return 0
   if ! has_systemd; then
@@ -23,7 +25,8 @@ prepare_boot() {
   install_unit "$unit" "$(<"$generated_directory/machines/$group_name/$unit")" || true
   configure_boot_host "$unit"
   enable_unit "$unit"
-  prepare_watcher "$group_name" "$unit"
+  watcher_unit_text "$group_name" "$unit"
+  run_unit "herd-$first_name.watcher.service" "$REPLY" # at shutdown, systemd runs ExecStop only for active units
 }
 
 # prepare_names_unit GROUP
@@ -54,11 +57,30 @@ WantedBy=multi-user.target
 END
 }
 
-# prepare_watcher GROUP BOOT_UNIT: also starts the unit, because at shutdown systemd runs ExecStop only for active ones.
-prepare_watcher() {
-  local unit=herd-$first_name.watcher.service is_new=''
-  watcher_unit_text "$@"
-  if install_unit "$unit" "$REPLY"; then
+# firewall_unit_text GROUP: returns it in REPLY. At boot, the units of Docker and of an agent load the rules first.
+firewall_unit_text() {
+  read_text <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Firewall rules of cluster $cluster: restore lost ones
+After=docker.service mesos-agent.service mesos-slave.service nomad.service
+StartLimitIntervalSec=0
+
+[Service]
+Environment=HERD_HOST=$host
+ExecStart=${path_of[tree]}/machines/$1/prepare.sh --watch-firewall
+Restart=always
+RestartSec=10
+
+[Install]
+WantedBy=multi-user.target
+END
+}
+
+# run_unit UNIT TEXT: installs, enables and starts a unit.
+run_unit() {
+  local unit=$1 is_new=''
+  if install_unit "$unit" "$2"; then
     is_new=yes
   fi
   enable_unit "$unit"

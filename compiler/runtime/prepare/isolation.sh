@@ -3,16 +3,95 @@
 #
 # A deployment prepares all hosts before it updates a service. So the members of an ensemble can reach a new one at
 # once, and a proxy can check a new route. A service loses access only when its own script has replaced the container.
-import common/files common/messages common/project common/this_host
-import host/firewall host/isolation host/ownership host/records prepare/steps
+import common/blocks common/cluster_hosts common/files common/lists common/messages common/paths common/project
+import common/this_host host/addresses host/firewall host/isolation host/ownership host/records prepare/steps
 
+readonly max_reported_addresses=256 # of one host
+
+# prepare_isolation [HOST=ADDRESS,...]...: each argument has all addresses that a host has now.
 prepare_isolation() {
   if [[ -n $is_isolated ]]; then
     load_isolation
-    grant_new_access && isolate_host
+    require_distinct_identities
+    update_addresses "$@" && grant_new_access && isolate_host
   else
     lift_isolation
   fi || die "$failed" "failed to load the firewall rules of the isolation"
+}
+
+# The compiler has compared the MAC addresses only for the present name of the deployment.
+require_distinct_identities() {
+  local name
+  local -A owner_of_prefix=()
+  [[ $first_name != "$deployment" ]] || return 0
+  for name in "${!client_hosts[@]}"; do
+    mac_prefix_of "$name"
+    [[ -z ${owner_of_prefix[$REPLY]-} ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
+        "names give the same MAC address on this host; rename one"
+    owner_of_prefix[$REPLY]=$name
+  done
+}
+
+# update_addresses [HOST=ADDRESS,...]...: sets and stores `reported_addresses`. Any other host keeps its entry, because
+# it may only be down.
+update_addresses() {
+  local entry name text
+  local -a changed=()
+  load_reported_addresses
+  for entry in "$@"; do
+    name=${entry%%=*}
+    [[ -n ${host_group[$name]-} ]] || die "$could_not_run" "--addresses names $name, which is no host of the cluster"
+    [[ $name != "$host" ]] || continue
+    accept_addresses "$name" "${entry#*=}"
+    if [[ $REPLY != "${reported_addresses[$name]-}" ]]; then
+      changed+=("$name: ${REPLY:-none}")
+    fi
+    set_reported_addresses "$name" "$REPLY"
+  done
+  note_unknown_addresses
+
+  text=$(print_reported_addresses)
+  has_contents "${path_of[reported_addresses]}" "$text" && return 0
+  join_with '; ' "${changed[@]}"
+  begin_change "update in place: the further addresses of the other hosts${REPLY:+ ($REPLY)}" || return 0
+  write_durably "${path_of[reported_addresses]}" 0644 "$text"
+}
+
+# accept_addresses HOST ADDRESS,...: returns in REPLY those that are valid, and that the source does not declare. The
+# host is not trusted, and an error would let it block each deployment.
+accept_addresses() {
+  local ip
+  local -a given accepted=()
+  IFS=, read -r -a given <<<"$2"
+  if ((${#given[@]} > max_reported_addresses)); then
+    manual_step "examine $1, which reports more than $max_reported_addresses addresses; the others are not isolated"
+  fi
+  for ip in "${given[@]:0:max_reported_addresses}"; do
+    is_unicast_address "$ip" || continue
+    if [[ $ip == *:* ]] || ! is_in_blocks "$ip" "${isolated_blocks[@]}"; then
+      accepted+=("$ip")
+    fi
+  done
+  REPLY=${accepted[*]}
+  if ((${#accepted[@]} > 1)); then
+    REPLY=$(printf '%s\n' "${accepted[@]}" | LC_ALL=C sort -u | paste -s -d ' ')
+  fi
+}
+
+# A deployment passes the addresses of all hosts that it reaches. A user who runs this script has to do that.
+note_unknown_addresses() {
+  local name
+  local -a unknown=()
+  [[ -z ${HERD_RELEASE-} ]] || return 0
+  for name in "${cluster_hosts[@]}"; do
+    if [[ $name != "$host" && -z ${reported_addresses[$name]+known} ]]; then
+      unknown+=("$name")
+    fi
+  done
+  ((${#unknown[@]} > 0)) || return 0
+  manual_step "pass --addresses=HOST=ADDRESS,... for ${unknown[*]}, or run \`herdc deploy\` or the playbook;" \
+    "until then, containers can connect to the addresses of those hosts that the source does not declare"
 }
 
 grant_new_access() {
@@ -56,6 +135,7 @@ exempt_deployed_services() {
 lift_isolation() {
   local prefix=$firewall_directory/$first_name
   if is_host_isolated && begin_change "update in place: isolation: off"; then
+    rm -f -- "${path_of[reported_addresses]}"
     with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules
   fi
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
 import common/flush common/messages common/paths common/project common/report common/this_host
-import host/conflicts host/ownership host/takeover
+import host/conflicts host/firewall host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/encryption
 import prepare/firewall prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer
 import prepare/steps
@@ -15,7 +15,9 @@ report_seconds=''        # the interval of report.sh, which is next to it too; e
 
 prepare_usage() {
   cat <<END
-Usage: $script_name [--dry-run] [--json] [--docker | --names]
+Usage: $script_name [--dry-run] [--json] [--addresses=HOST=ADDRESS,...]...
+       $script_name [--dry-run] [--json] --docker | --names
+       $script_name --watch-firewall
        $script_name [--dry-run] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
@@ -30,8 +32,12 @@ installs WireGuard and creates the host's key; herdc deploy or the playbook then
 Options:
   --dry-run    Show what would be done
   --json       Print a report as JSON, and the log on the standard error
+  --addresses=HOST=ADDRESS,...
+               All addresses of another host, which the isolation then refuses; this host remembers them
   --docker     Only install Docker if it is missing, so that images can be built here
   --names      Only update /etc/hosts
+  --watch-firewall
+               Only restore the firewall rules whenever they are lost, and never exit; a unit runs this
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
   --help       Show this help and exit
 
@@ -45,12 +51,14 @@ END
 # prepare_main ARG...
 prepare_main() {
   local word task=host is_taking_over=''
-  local -a service_names=()
+  local -a service_names=() host_addresses=()
   load_project
   for word in "$@"; do
     case $word in
       --dry-run) begin_dry_preparation ;;
       --json) start_reports ;;
+      --addresses=?*=*) host_addresses+=("${word#*=}") ;;
+      --watch-firewall) task=firewall ;;
       --docker) task=builder ;;
       --names) task=names ;;
       --take-over) task=owner is_taking_over=yes ;;
@@ -62,8 +70,9 @@ prepare_main() {
     esac
   done
 
+  [[ $task != firewall || -z $is_dry_preparation ]] || die "$could_not_run" "--watch-firewall has no dry run"
   use_hosts_of "$group"
-  if [[ $task == names ]]; then
+  if [[ $task == names || $task == firewall ]]; then
     identify_host # at boot, the host may not have its address yet
   else
     find_host
@@ -76,9 +85,10 @@ prepare_main() {
     die "$could_not_run" "host $host is $architecture, but the \`architecture\` of $group is $declared_architecture"
 
   case $task in
-    host) prepare_host ;;
+    host) prepare_host "${host_addresses[@]}" ;;
     builder) prepare_builder ;;
     names) prepare_names ;;
+    firewall) watch_firewall ;;
     owner) prepare_owner "${service_names[@]}" ;;
   esac
   if [[ ${#setup_changes[@]} != 0 && -z $is_dry_preparation ]]; then
@@ -87,6 +97,7 @@ prepare_main() {
   report_preparation
 }
 
+# prepare_host [HOST=ADDRESS,...]...
 prepare_host() {
   require_ownership
   if [[ -z $is_dry_preparation ]]; then
@@ -101,7 +112,7 @@ prepare_host() {
   prepare_encryption "$group"
   prepare_firewall
   forget_evicted_connections
-  prepare_isolation
+  prepare_isolation "$@"
   apply_log_limits
   prepare_clock
   prepare_boot "$group" "$boot_unit"

@@ -39,8 +39,24 @@ identity_flags() {
   done
 }
 
-# Exits if Docker cannot apply those flags.
+# Exits if another service on this host has the same MAC addresses. The compiler cannot know one of another deployment,
+# or one that has left the source.
+require_own_identity() {
+  local file jump
+  [[ -n $is_isolated ]] || return 0
+  mac_prefix_of "$service"
+  jump="-s $REPLY:00:00/$service_mask -j "
+  while IFS= read -r file; do
+    file=${file##*/}
+    [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
+        "give the same MAC address; rename $service. Nothing was changed"
+  done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
+}
+
+# Exits if the firewall could not identify a new container by those flags.
 require_identity_support() {
+  require_own_identity
   if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
     die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
       "$REPLY; nothing was changed"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Reporting the connections that the service's container has tried, but that its source does not reference.
-import common/blocks common/outcomes common/paths common/this_host docker/containers host/firewall host/inventory
-import host/isolation host/ownership service/settings
+import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
+import host/inventory host/isolation host/ownership service/settings
 
 readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
 
@@ -11,6 +11,7 @@ report_unreferenced_connections() {
   local -a tables
   [[ -n $is_isolated ]] || return 0
   load_isolation
+  load_reported_addresses
   mapfile -t tables < <(grep -osE 'herd-[0-9a-f]+-(tcp|udp)' "$firewall_directory/$first_name.$service.access.rules")
   for table in "${tables[@]}"; do
     # A line is "SECONDS_LEFT 0.0.0.0:0->ADDRESS:PORT ...". Source: dl_seq_real_show in Linux's xt_hashlimit.c.
@@ -29,6 +30,8 @@ report_connection() {
     hint=${link_of[$target]:+links = [${link_of[$target]}]}
   elif is_cluster_address "$ip"; then
     hint="host_links = [$port]"
+  elif is_link_local "$ip" || [[ " ${reported_addresses[*]} " == *" $ip "* ]]; then
+    hint="host_links = [\"$ip:$port\"]"
   fi
   if [[ $protocol == udp ]]; then
     port+=/udp
@@ -71,7 +74,7 @@ service_on_host_port() {
 is_at() {
   case $2 in
     container:*) return 1 ;;
-    local:*) has_address "$1" && is_in_blocks "$address" "${2#*:}" ;;
+    local:*) has_address "$1" && is_host_at "$host" "$2" ;;
     *) is_in_blocks "$1" "$2" ;;
   esac
 }

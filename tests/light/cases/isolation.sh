@@ -10,8 +10,19 @@ change cluster.herd 'cluster e2e {' 'cluster e2e { isolation = "off", networks {
 declare_in_project <"$light/cases/isolation/cluster.herd"
 start outside nsenter --net="$switch" busybox httpd -f -p "$network.1:8000" -h "$source/web"
 
+# A cloud's metadata service, and an address of ops120 that the source does not declare.
+metadata=169.254.169.254 second=$network.121
+at_switch ip address add "$metadata/32" dev switch
+start metadata nsenter --net="$switch" busybox httpd -f -p "$metadata:80" -h "$source/web"
+on ops120 ip address add "$second/32" dev lo
+add_gateway() { on "$1" ip route add default via "$network.1"; }
+for host in "${machines[@]}"; do
+  add_gateway "$host"
+done
+
 host_ports=("db:5432=$network.100:5432" "db:5433=$network.100:5433" "edge:80=$network.100:80"
-  "web:8080=$network.110:8080" "cache:7000=$network.110:7000" "node:9100=$network.120:9100" "*:2222=$network.120:2222")
+  "web:8080=$network.110:8080" "cache:7000=$network.110:7000" "node:9100=$network.120:9100" "*:2222=$network.120:2222"
+  "node:9100=$second:9100" "*:2222=$second:2222" "$metadata:80=$metadata:80")
 declare -A container_ports=([db]='5432 5433 7000' [cache]='6379 7000' [web]=8080 [edge]=80)
 declare -A matrix=() # the names of the destinations of each service, between spaces
 
@@ -21,7 +32,7 @@ read_matrix() {
   local name
   for name in db cache web worker cleaner edge; do
     matrix[$name]=" $name:* $(on workstation herdc check --breach "$name" --format json |
-      jq --join-output '.clusters[0].ports[].name + " "')"
+      jq --join-output '.clusters[0] | (.ports + .outbound.ports)[].name + " "')"
   done
 }
 
@@ -92,7 +103,8 @@ log "the probe equals the matrix"
 deploy
 read_matrix
 assert_equal "the access of web" " web:* db:5432 web:8080 " "${matrix[web]}"
-assert_equal "the access of cleaner" " cleaner:* cache:* cache:6379 cache:7000 " "${matrix[cleaner]}"
+assert_equal "the access of cleaner" " cleaner:* cache:* cache:6379 cache:7000 $metadata:80 " "${matrix[cleaner]}"
+assert_equal "the access of cache" " cache:* cache:6379 cache:7000 edge:80 " "${matrix[cache]}"
 assert_matrix "${machines[@]}"
 assert_equal "an alias on a further network" open "$(result_of ops110 memo:6379 docker exec cleaner)"
 deploy --locked
@@ -106,7 +118,11 @@ assert_matches '^ops100 +worker +db:7000 +links = \[db\]$'
 assert_matches '^ops110 +web +edge:80 +links = \[edge\]$'
 assert_matches "^ops110 +web +$network.120:2222 +host_links = \[2222\]$"
 assert_matches "^ops110 +web +$network.120:53/udp +host_links = \[53\]$"
+assert_matches "^ops110 +web +$metadata:80 +host_links = \[\"$metadata:80\"\]$"
+assert_matches "^ops110 +web +$second:2222 +host_links = \[\"$second:2222\"\]$"
 ! grep -E 'web +db:5432|:8000' <<<"$output" || fail "an allowed connection is listed"
+
+sections addresses playbook flush
 
 log "a job and a temporary container have the access of their source, and an unknown container has none"
 expect 0 workstation herdc run migrate
@@ -159,14 +175,16 @@ assert_equal "the statuses of the requests" 200 "$(sort -u "$WORK/requests.log")
 log "the probe equals the matrix after a reboot"
 power_off ops110
 boot_light_host ops110
+add_gateway ops110
 wait_for 120 "the containers" is_booted
 assert_matrix ops100 ops110
 
 log "the suggested lines open the ports"
 change cluster.herd 'env { PORTS = "8080"' 'links = [db, edge], host_links = [2222], env { PORTS = "8080"'
+change cluster.herd '[2222]' "[2222, \"$metadata:80\"]"
 change cluster.herd '"v2"' '"v3"'
 deploy
-assert_equal "the ports that are closed to web" "cache:7000 node:9100" \
+assert_equal "the ports that are closed to web" "cache:7000 node:9100 node:9100" \
   "$(probe ops110 | sed -n 's/^web \(.*\)=.* refused/\1/p' | xargs)"
 assert_equal "the name of the proxy" open "$(result_of ops110 edge:80 docker exec web)"
 

@@ -25,7 +25,7 @@ connects ops100 2181 on ops100 || fail "ZooKeeper does not listen"
 ! connects ops100 2181 on ops110 || fail "ZooKeeper is open to a host that is not declared"
 
 log "Docker restores flushed rules before it starts, and no connection succeeds meanwhile"
-on ops100 systemctl stop docker.socket docker
+on ops100 systemctl stop docker.socket docker herd-e2e.firewall.service # that unit would restore them too
 # shellcheck disable=SC2016 # the inner shell expands these
 on ops100 sh -ec 'for table in filter nat mangle; do
   for program in iptables ip6tables; do $program -t $table -F && $program -t $table -X; done
@@ -36,6 +36,7 @@ for _ in 1 2 3; do
 done
 wait_for 60 "ZooKeeper" connects ops100 2181 on ops100
 ! connects ops100 2181 at_switch || fail "ZooKeeper is open after Docker has started"
+on ops100 systemctl start herd-e2e.firewall.service
 wait_for 60 "a healthy cluster" on workstation herdc status
 
 log "a rule that keeps packets from herdc's is drift"
@@ -92,6 +93,11 @@ connects ops120 5052 on ops100 || fail "the agent is closed to the masters"
 on ops120 sh -c 'iptables -t mangle -F HERD-INPUT && systemctl restart mesos-agent'
 wait_for 10 "the agent" connects ops120 5052 on ops100
 ! connects ops120 5052 at_switch || fail "the agent started without its rules"
+
+log "a host without services restores its rules by itself"
+is_agent_closed() { ! connects ops120 5052 at_switch; }
+on ops120 iptables -t mangle -F
+wait_for 30 "the rules of the agent" is_agent_closed
 
 log "a suppression opens it"
 change cluster.herd 'flags {' 'allow_from = "0.0.0.0/0", allow HERD4176 because "a test", flags {'

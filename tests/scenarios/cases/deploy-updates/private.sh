@@ -38,6 +38,7 @@ for host in "${machines[@]}"; do wait_for 10 "the new version on $host" shows "$
 assert_equal "the proxies" "$proxies" "$(instances edge)"
 
 log "Docker restarts after the rules were flushed"
+on ops100 systemctl stop herd-e2e.firewall.service # it would restore them too; the reboot starts it again
 on ops100 iptables -t mangle -F
 from_outside ops100 9090 >/dev/null || fail "the port is closed without the rules"
 on ops100 systemctl restart docker
