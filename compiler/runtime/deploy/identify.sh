@@ -40,7 +40,7 @@ report_global_addresses() {
   table=$(exec ip -o address show scope global 2>/dev/null) || true
   while read -r _ interface _ cidr details; do
     [[ $interface =~ ^(docker0|docker_gwbridge|br-herd-.*|br-[0-9a-f]{12})$ ]] && continue
-    [[ $details == *' temporary '* ]] && continue
+    [[ $details == *' temporary'* ]] && continue
     addresses+=(${cidr:+"${cidr%/*}"})
   done <<<"$table"
   report_list addresses "${addresses[@]}"
