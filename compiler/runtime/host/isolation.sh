@@ -11,10 +11,11 @@
 #   SERVICE.exempt.rules    suspends the isolation on this host, because the service's container has no such address
 import common/blocks common/cluster_hosts common/project common/this_host host/addresses host/firewall host/ownership
 
+# encryption/rules.sh has the mark 0x8000000.
 readonly allowed_mark=0x1000000
 readonly local_mark=0x2000000 # allowed if the destination is an address of this host
 readonly refused_mark=0x4000000
-readonly reported_mark=0x8000000 # allowed if the destination is a further address of another host
+readonly reported_mark=0x10000000 # allowed if the destination is a further address of another host
 readonly service_mask=ff:ff:ff:ff:00:00
 
 is_isolated='' # set by the script of a service, of a job or of a host
