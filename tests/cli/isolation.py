@@ -112,7 +112,7 @@ class Isolation(Case):
         routes = [(one["proxy"], one["route"], one["port"]["name"]) for one in self.breach("web")["routes"]]
         self.assertEqual(routes, [("outer", ":89", "edge:90"), ("outer", ":89", "10.9.9.9:25"),
                                   ("edge", ":90", "db:5432")])
-        self.assertRegex(self.herdc("check", "--breach", "web").out, r"\ndb:5432 +edge +:90 +cluster.herd:13\n")
+        self.assertRegex(self.herdc("check", "--breach", "web").out, r"\ndb:5432 +edge +:90 +cluster.herd:14\n")
         self.assertIn("behind route :90 of edge", self.herdc("graph", "--breach", "web", "--format", "dot").out)
 
         self.project("links = [outer]", 'proxy outer { on = ops, port = 88, route "*" { to = api.ports.http } }')
