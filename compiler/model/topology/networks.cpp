@@ -5,14 +5,18 @@
 #include <algorithm>
 #include <bit>
 
-#include "compiler/model/validation/string_types.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
 
 bool is_ipv4(std::string_view text) {
-  return sema::validate_string_type(schema::Scalar::address, text).empty();
+  const auto is_byte = [](const std::string& part) {
+    const auto number = parse_integer(part).value_or(-1);
+    return number >= 0 && number <= 255 && std::to_string(number) == part;
+  };
+  const auto parts = split(text, ".");
+  return parts.size() == 4 && std::ranges::all_of(parts, is_byte);
 }
 
 std::uint32_t address_number(std::string_view address) {
