@@ -577,6 +577,7 @@ adopted            deployment  /var/lib/herd/owners/<deployment>/adopted/       
 replaced           deployment  /var/lib/herd/owners/<deployment>/replaced               The containers that adoptions have replaced.
 shut_down          deployment  /var/lib/herd/owners/<deployment>/stopped                The containers that a shutdown has stopped, until the next boot has started them.
 former_images      deployment  /var/lib/herd/owners/<deployment>/former-images          The images of removed services, which `gc.sh` may delete.
+reported_addresses deployment  /var/lib/herd/owners/<deployment>/addresses              The further addresses of the other hosts, which `isolation` refuses.
 record             deployment  /var/lib/herd/owners/<deployment>/record                 The deployment record.
 revision           deployment  /var/lib/herd/owners/<deployment>/revision               The checkout of the last deployment.
 builds             deployment  /var/lib/herd/owners/<deployment>/builds                 The signed builds.

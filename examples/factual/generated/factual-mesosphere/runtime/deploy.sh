@@ -866,11 +866,14 @@ identify() {
   print_report host "$host"
 }
 
+# Omits the bridges of Docker, whose addresses each host has for itself, and the IPv6 addresses that change daily.
 report_global_addresses() {
-  local table cidr
+  local table interface cidr details
   local -a addresses=()
-  table=$(exec ip -o -4 address show scope global 2>/dev/null) || true
-  while read -r _ _ _ cidr _; do
+  table=$(exec ip -o address show scope global 2>/dev/null) || true
+  while read -r _ interface _ cidr details; do
+    [[ $interface =~ ^(docker0|docker_gwbridge|br-herd-.*|br-[0-9a-f]{12})$ ]] && continue
+    [[ $details == *' temporary'* ]] && continue
     addresses+=(${cidr:+"${cidr%/*}"})
   done <<<"$table"
   report_list addresses "${addresses[@]}"

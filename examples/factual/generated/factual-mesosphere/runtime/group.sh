@@ -478,13 +478,12 @@ END_OF_RUNTIME_FILE
 add_runtime_file group/watcher.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What Docker does not do for the containers of a deployment: it makes only one attempt to start a container whose disk
-# is missing, and with live-restore it stops none at shutdown. It also restores lost firewall rules.
+# is missing, and with live-restore it stops none at shutdown.
 # prepare/boot.sh installs the unit that runs this module.
 import common/files common/lists common/messages common/paths
-import docker/containers host/firewall host/ownership host/inventory host/records
+import docker/containers host/ownership host/inventory host/records
 
 readonly max_delays=5 # of 5 seconds each, while containers keep starting and stopping
-readonly firewall_seconds=60
 
 is_shutting_down() { [[ $(systemctl is-system-running) == stopping ]]; }
 
@@ -539,7 +538,6 @@ stop_at_shutdown() {
 # They also change when a container starts or stops.
 watch_mounts() {
   local unit=$1 table=$system_root/proc/self/mountinfo handled='' present='' previous postponed=0
-  local firewall_due=0
   if may_call_docker; then
     handled=$(<"$table")
     require_inventory
@@ -548,10 +546,6 @@ watch_mounts() {
     resume_containers "${@:2}" || handled=''
   fi
   while sleep 5; do
-    if ((SECONDS >= firewall_due)); then
-      firewall_due=$((SECONDS + firewall_seconds))
-      restore_firewall || true # the next attempt may get the lock
-    fi
     previous=$present present=$(<"$table")
     [[ $present != "$handled" ]] || continue
     # While a deployment replaces one container after another, examining all of them once afterwards is enough.

@@ -26,7 +26,7 @@ END_OF_RUNTIME_FILE
 # ==== prepare/boot.sh =================================================================================================
 add_runtime_file prepare/boot.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# The boot unit, the unit of group/watcher.sh, and the unit that restores /etc/hosts.
+# The boot unit, the unit of group/watcher.sh, and the units that restore /etc/hosts and the firewall rules.
 #
 # dockerd starts the containers by itself. The boot unit then runs the group's up script, which recovers from
 # operations that a power failure interrupted and logs unhealthy services to the journal. The units reach the generated
@@ -40,6 +40,8 @@ prepare_boot() {
   link_generated_directory
   if has_systemd; then
     prepare_names_unit "$group_name"
+    firewall_unit_text "$group_name"
+    run_unit "herd-$first_name.firewall.service" "$REPLY"
   fi
   [[ -n $unit ]] || return 0
   if ! has_systemd; then
@@ -50,7 +52,8 @@ prepare_boot() {
   install_unit "$unit" "$(<"$generated_directory/machines/$group_name/$unit")" || true
   configure_boot_host "$unit"
   enable_unit "$unit"
-  prepare_watcher "$group_name" "$unit"
+  watcher_unit_text "$group_name" "$unit"
+  run_unit "herd-$first_name.watcher.service" "$REPLY" # at shutdown, systemd runs ExecStop only for active units
 }
 
 # prepare_names_unit GROUP
@@ -81,11 +84,30 @@ WantedBy=multi-user.target
 END
 }
 
-# prepare_watcher GROUP BOOT_UNIT: also starts the unit, because at shutdown systemd runs ExecStop only for active ones.
-prepare_watcher() {
-  local unit=herd-$first_name.watcher.service is_new=''
-  watcher_unit_text "$@"
-  if install_unit "$unit" "$REPLY"; then
+# firewall_unit_text GROUP: returns it in REPLY. At boot, the units of Docker and of an agent load the rules first.
+firewall_unit_text() {
+  read_text <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Firewall rules of cluster $cluster: restore lost ones
+After=docker.service mesos-agent.service mesos-slave.service nomad.service
+StartLimitIntervalSec=0
+
+[Service]
+Environment=HERD_HOST=$host
+ExecStart=${path_of[tree]}/machines/$1/prepare.sh --watch-firewall
+Restart=always
+RestartSec=10
+
+[Install]
+WantedBy=multi-user.target
+END
+}
+
+# run_unit UNIT TEXT: installs, enables and starts a unit.
+run_unit() {
+  local unit=$1 is_new=''
+  if install_unit "$unit" "$2"; then
     is_new=yes
   fi
   enable_unit "$unit"
@@ -993,16 +1015,95 @@ add_runtime_file prepare/isolation.sh <<'END_OF_RUNTIME_FILE'
 #
 # A deployment prepares all hosts before it updates a service. So the members of an ensemble can reach a new one at
 # once, and a proxy can check a new route. A service loses access only when its own script has replaced the container.
-import common/files common/messages common/project common/this_host
-import host/firewall host/isolation host/ownership host/records prepare/steps
+import common/blocks common/cluster_hosts common/files common/lists common/messages common/paths common/project
+import common/this_host host/addresses host/firewall host/isolation host/ownership host/records prepare/steps
 
+readonly max_reported_addresses=256 # of one host
+
+# prepare_isolation [HOST=ADDRESS,...]...: each argument has all addresses that a host has now.
 prepare_isolation() {
   if [[ -n $is_isolated ]]; then
     load_isolation
-    grant_new_access && isolate_host
+    require_distinct_identities
+    update_addresses "$@" && grant_new_access && isolate_host
   else
     lift_isolation
   fi || die "$failed" "failed to load the firewall rules of the isolation"
+}
+
+# The compiler has compared the MAC addresses only for the present name of the deployment.
+require_distinct_identities() {
+  local name
+  local -A owner_of_prefix=()
+  [[ $first_name != "$deployment" ]] || return 0
+  for name in "${!client_hosts[@]}"; do
+    mac_prefix_of "$name"
+    [[ -z ${owner_of_prefix[$REPLY]-} ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
+        "names give the same MAC address on this host; rename one"
+    owner_of_prefix[$REPLY]=$name
+  done
+}
+
+# update_addresses [HOST=ADDRESS,...]...: sets and stores `reported_addresses`. Any other host keeps its entry, because
+# it may only be down.
+update_addresses() {
+  local entry name text
+  local -a changed=()
+  load_reported_addresses
+  for entry in "$@"; do
+    name=${entry%%=*}
+    [[ -n ${host_group[$name]-} ]] || die "$could_not_run" "--addresses names $name, which is no host of the cluster"
+    [[ $name != "$host" ]] || continue
+    accept_addresses "$name" "${entry#*=}"
+    if [[ $REPLY != "${reported_addresses[$name]-}" ]]; then
+      changed+=("$name: ${REPLY:-none}")
+    fi
+    set_reported_addresses "$name" "$REPLY"
+  done
+  note_unknown_addresses
+
+  text=$(print_reported_addresses)
+  has_contents "${path_of[reported_addresses]}" "$text" && return 0
+  join_with '; ' "${changed[@]}"
+  begin_change "update in place: the further addresses of the other hosts${REPLY:+ ($REPLY)}" || return 0
+  write_durably "${path_of[reported_addresses]}" 0644 "$text"
+}
+
+# accept_addresses HOST ADDRESS,...: returns in REPLY those that are valid, and that the source does not declare. The
+# host is not trusted, and an error would let it block each deployment.
+accept_addresses() {
+  local ip
+  local -a given accepted=()
+  IFS=, read -r -a given <<<"$2"
+  if ((${#given[@]} > max_reported_addresses)); then
+    manual_step "examine $1, which reports more than $max_reported_addresses addresses; the others are not isolated"
+  fi
+  for ip in "${given[@]:0:max_reported_addresses}"; do
+    is_unicast_address "$ip" || continue
+    if [[ $ip == *:* ]] || ! is_in_blocks "$ip" "${isolated_blocks[@]}"; then
+      accepted+=("$ip")
+    fi
+  done
+  REPLY=${accepted[*]}
+  if ((${#accepted[@]} > 1)); then
+    REPLY=$(printf '%s\n' "${accepted[@]}" | LC_ALL=C sort -u | paste -s -d ' ')
+  fi
+}
+
+# A deployment passes the addresses of all hosts that it reaches. A user who runs this script has to do that.
+note_unknown_addresses() {
+  local name
+  local -a unknown=()
+  [[ -z ${HERD_RELEASE-} ]] || return 0
+  for name in "${cluster_hosts[@]}"; do
+    if [[ $name != "$host" && -z ${reported_addresses[$name]+known} ]]; then
+      unknown+=("$name")
+    fi
+  done
+  ((${#unknown[@]} > 0)) || return 0
+  manual_step "pass --addresses=HOST=ADDRESS,... for ${unknown[*]}, or run \`herdc deploy\` or the playbook;" \
+    "until then, containers can connect to the addresses of those hosts that the source does not declare"
 }
 
 grant_new_access() {
@@ -1046,6 +1147,7 @@ exempt_deployed_services() {
 lift_isolation() {
   local prefix=$firewall_directory/$first_name
   if is_host_isolated && begin_change "update in place: isolation: off"; then
+    rm -f -- "${path_of[reported_addresses]}"
     with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules
   fi
 }
@@ -1139,7 +1241,7 @@ add_runtime_file prepare/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
 import common/flush common/messages common/paths common/project common/report common/this_host
-import host/conflicts host/ownership host/takeover
+import host/conflicts host/firewall host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/encryption
 import prepare/firewall prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer
 import prepare/steps
@@ -1153,7 +1255,9 @@ report_seconds=''        # the interval of report.sh, which is next to it too; e
 
 prepare_usage() {
   cat <<END
-Usage: $script_name [--dry-run] [--json] [--docker | --names]
+Usage: $script_name [--dry-run] [--json] [--addresses=HOST=ADDRESS,...]...
+       $script_name [--dry-run] [--json] --docker | --names
+       $script_name --watch-firewall
        $script_name [--dry-run] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
@@ -1168,8 +1272,12 @@ installs WireGuard and creates the host's key; herdc deploy or the playbook then
 Options:
   --dry-run    Show what would be done
   --json       Print a report as JSON, and the log on the standard error
+  --addresses=HOST=ADDRESS,...
+               All addresses of another host, which the isolation then refuses; this host remembers them
   --docker     Only install Docker if it is missing, so that images can be built here
   --names      Only update /etc/hosts
+  --watch-firewall
+               Only restore the firewall rules whenever they are lost, and never exit; a unit runs this
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
   --help       Show this help and exit
 
@@ -1183,12 +1291,14 @@ END
 # prepare_main ARG...
 prepare_main() {
   local word task=host is_taking_over=''
-  local -a service_names=()
+  local -a service_names=() host_addresses=()
   load_project
   for word in "$@"; do
     case $word in
       --dry-run) begin_dry_preparation ;;
       --json) start_reports ;;
+      --addresses=?*=*) host_addresses+=("${word#*=}") ;;
+      --watch-firewall) task=firewall ;;
       --docker) task=builder ;;
       --names) task=names ;;
       --take-over) task=owner is_taking_over=yes ;;
@@ -1200,8 +1310,9 @@ prepare_main() {
     esac
   done
 
+  [[ $task != firewall || -z $is_dry_preparation ]] || die "$could_not_run" "--watch-firewall has no dry run"
   use_hosts_of "$group"
-  if [[ $task == names ]]; then
+  if [[ $task == names || $task == firewall ]]; then
     identify_host # at boot, the host may not have its address yet
   else
     find_host
@@ -1214,9 +1325,10 @@ prepare_main() {
     die "$could_not_run" "host $host is $architecture, but the \`architecture\` of $group is $declared_architecture"
 
   case $task in
-    host) prepare_host ;;
+    host) prepare_host "${host_addresses[@]}" ;;
     builder) prepare_builder ;;
     names) prepare_names ;;
+    firewall) watch_firewall ;;
     owner) prepare_owner "${service_names[@]}" ;;
   esac
   if [[ ${#setup_changes[@]} != 0 && -z $is_dry_preparation ]]; then
@@ -1225,6 +1337,7 @@ prepare_main() {
   report_preparation
 }
 
+# prepare_host [HOST=ADDRESS,...]...
 prepare_host() {
   require_ownership
   if [[ -z $is_dry_preparation ]]; then
@@ -1239,7 +1352,7 @@ prepare_host() {
   prepare_encryption "$group"
   prepare_firewall
   forget_evicted_connections
-  prepare_isolation
+  prepare_isolation "$@"
   apply_log_limits
   prepare_clock
   prepare_boot "$group" "$boot_unit"

@@ -3449,8 +3449,24 @@ identity_flags() {
   done
 }
 
-# Exits if Docker cannot apply those flags.
+# Exits if another service on this host has the same MAC addresses. The compiler cannot know one of another deployment,
+# or one that has left the source.
+require_own_identity() {
+  local file jump
+  [[ -n $is_isolated ]] || return 0
+  mac_prefix_of "$service"
+  jump="-s $REPLY:00:00/$service_mask -j "
+  while IFS= read -r file; do
+    file=${file##*/}
+    [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
+        "give the same MAC address; rename $service. Nothing was changed"
+  done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
+}
+
+# Exits if the firewall could not identify a new container by those flags.
 require_identity_support() {
+  require_own_identity
   if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
     die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
       "$REPLY; nothing was changed"
@@ -6206,8 +6222,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/unreferenced.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Reporting the connections that the service's container has tried, but that its source does not reference.
-import common/blocks common/outcomes common/paths common/this_host docker/containers host/firewall host/inventory
-import host/isolation host/ownership service/settings
+import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
+import host/inventory host/isolation host/ownership service/settings
 
 readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
 
@@ -6217,6 +6233,7 @@ report_unreferenced_connections() {
   local -a tables
   [[ -n $is_isolated ]] || return 0
   load_isolation
+  load_reported_addresses
   mapfile -t tables < <(grep -osE 'herd-[0-9a-f]+-(tcp|udp)' "$firewall_directory/$first_name.$service.access.rules")
   for table in "${tables[@]}"; do
     # A line is "SECONDS_LEFT 0.0.0.0:0->ADDRESS:PORT ...". Source: dl_seq_real_show in Linux's xt_hashlimit.c.
@@ -6235,6 +6252,8 @@ report_connection() {
     hint=${link_of[$target]:+links = [${link_of[$target]}]}
   elif is_cluster_address "$ip"; then
     hint="host_links = [$port]"
+  elif is_link_local "$ip" || [[ " ${reported_addresses[*]} " == *" $ip "* ]]; then
+    hint="host_links = [\"$ip:$port\"]"
   fi
   if [[ $protocol == udp ]]; then
     port+=/udp
@@ -6277,7 +6296,7 @@ service_on_host_port() {
 is_at() {
   case $2 in
     container:*) return 1 ;;
-    local:*) has_address "$1" && is_in_blocks "$address" "${2#*:}" ;;
+    local:*) has_address "$1" && is_host_at "$host" "$2" ;;
     *) is_in_blocks "$1" "$2" ;;
   esac
 }

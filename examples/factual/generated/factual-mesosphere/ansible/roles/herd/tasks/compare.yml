@@ -84,7 +84,7 @@
         argv: >-
           {%- set words = herd_call + ['probe'] + herd_claim + ['', '', herd_release.stdout] -%}
           {%- for entry in herd_resources if 'command' in entry -%}
-            {%- set command = entry.command + entry.options + ['--dry-run'] -%}
+            {%- set command = entry.command + entry.options + (herd_setup_options if entry.kind == 'setup' else []) + ['--dry-run'] -%}
             {%- set _ = words.append(entry.kind ~ ':' ~ entry.name ~ '=' ~ command | map('quote') | join(' ')) -%}
           {%- endfor -%}
           {{ words }}

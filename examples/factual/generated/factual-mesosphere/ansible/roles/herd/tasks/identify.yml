@@ -194,6 +194,11 @@
       retries: 180
       delay: 5
 
+- name: Collect the addresses of the hosts for the isolation # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_setup_options: "{{ herd_address_options }}"
+  run_once: true
+
 - name: Verify that the checkout has the deployed commit # noqa: run-once[task]
   ansible.builtin.command:
     argv: >-

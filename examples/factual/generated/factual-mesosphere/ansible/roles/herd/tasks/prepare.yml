@@ -45,7 +45,7 @@
 
 - name: Set up the host
   ansible.builtin.command:
-    argv: "{{ herd_call + ['run', herd_release.stdout, 'machines/' ~ herd_group ~ '/prepare.sh'] }}"
+    argv: "{{ herd_call + ['run', herd_release.stdout, 'machines/' ~ herd_group ~ '/prepare.sh'] + herd_setup_options }}"
   become: true
   when: "'setup' in herd_steps | map(attribute='kind')"
   register: herd_result

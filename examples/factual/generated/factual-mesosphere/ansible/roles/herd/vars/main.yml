@@ -27,6 +27,19 @@ herd_excluded_launchers: >-
   {%- endfor -%}
   {{ found }}
 herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
+# The options of prepare.sh with the addresses that the hosts have reported. runtime/prepare/isolation.sh validates them,
+# and needs one more than it accepts to report an excess.
+herd_address_options: >-
+  {%- set options = [] -%}
+  {%- for name in herd_selected if 'isolation' in herd_cluster -%}
+    {%- for answer in hostvars[name].herd_identity.get('results', []) if answer.get('rc') == 0 -%}
+      {%- for report in answer.stdout_lines | select('match', '[{]') | map('from_json') | selectattr('kind', '==', 'host') -%}
+        {%- set addresses = report.get('addresses', []) | select('string') | select('match', '[0-9a-f.:]{1,39}$') | map('trim') | list -%}
+        {%- set _ = options.append('--addresses=' ~ answer.item ~ '=' ~ addresses[:257] | join(',')) -%}
+      {%- endfor -%}
+    {%- endfor -%}
+  {%- endfor -%}
+  {{ options }}
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.
 herd_host: "{{ inventory_hostname }}"
