@@ -49,7 +49,8 @@ struct Report {
 struct IdentityReport : Report {
   std::string record, machine;
   ReportedName revision, architecture;
-  ReportedNames addresses, admits;
+  ReportedReferences addresses;  ///< IPv4 and IPv6
+  ReportedNames admits;
   bool is_drained = false, is_new = false, claimable = false;
 };
 
