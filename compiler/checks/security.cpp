@@ -93,6 +93,21 @@ model::View host_network(const Declaration& owner, model::Typed<std::string> net
   return found == modes.end() ? model::View() : *found;
 }
 
+/// The servers of `vip`, `dns`, `dhcp` and `pxe` get the host's network and their capabilities as defaults.
+/// Only the images of the standard library may have those without a suppression.
+void check_server_images(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model)) {
+    const auto image = service.image();
+    if (service.network().is_set() || service.network() != "host" || !image) continue;
+    if (model[*image].library && model[*image].path.starts_with("std.")) continue;
+    const auto mark = sink.mark();
+    sink.report(catalog::host_networking, image.span(), service->path)
+        .with_hint(
+            "this server needs the host's network; remove `image` to use that of the standard library");
+    model::attach_owner(*service, mark, sink);
+  }
+}
+
 // Hard-coded secrets
 
 /// The kinds that configure a program, so that the name of a setting can reveal a secret.
@@ -258,6 +273,7 @@ void check_host_networking(const Model& model, DiagnosticSink& sink) {
   };
   std::ranges::for_each(all<Workload>(model), check);
   std::ranges::for_each(all<model::JobView>(model), check);
+  check_server_images(model, sink);
 }
 
 /// Most capabilities beyond Docker's default set are enough to leave the container.

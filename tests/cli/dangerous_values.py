@@ -43,6 +43,19 @@ class DangerousValues(Case):
         for path in "//etc", "/var/", "/./run/docker.sock", "/var/lib/containerd":
             self.assert_refused("HERD6355", APP.format(VOLUME.format(path)))
 
+    def test_another_image_for_a_server_on_the_network_of_the_host(self):
+        vip = """service site {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, ports {{ http = 8080 }} }}
+proxy edge {{
+  on = ops, route "www.example.com" {{ to = site.ports.http }}
+  vip {{ address = "10.0.0.99", image = {} }}
+  ALLOW
+}}
+"""
+        self.assert_refused("HERD4110", vip.format("debian"))
+        self.assert_refused("HERD4110", "let own = debian\n" + vip.format("own"))
+        self.cluster(more='network lan { subnet = "10.0.0.0/16" }\ndns names { on = ops, image = debian }\n')
+        self.assertIn("[HERD4110]: `names` uses host networking", self.herdc("check").err)
+
     def test_a_password_in_the_url_of_a_backup(self):
         source = """secret key {{ file = "/etc/herd/key" }}
 group offsite from std.backup.destination {{ url = "{}", key = key, credentials = key, known_hosts = "store key" }}
