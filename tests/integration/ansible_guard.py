@@ -56,8 +56,18 @@ RUNS_DB = (report("container", "db", service="db", volumes=["data"]),
 NEW_PATH = report("service", "db", action="replace", abandons=["data"])
 LEAVES_DATA = report("app", action="remove", scheduler="old", needed_volumes=["files"])
 LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
+RUNS_EXPORTER = report("container", "node", service="node")
+
+
+def with_alerts(evaluator_host, **hosts):
+    resources = [service("node", "abc"), service("prometheus", evaluator_host)]
+    cluster = {"resources": resources, "alerts": {"exporter": "node", "evaluator": "prometheus"}}
+    return case(None, resources, {"herd_cluster": cluster}, **hosts)
+
 
 CASES = {
+    "alerts excluded": with_alerts("a", b=host(RUNS_EXPORTER), c=host()),
+    "alerts selected": with_alerts("a", a=host(RUNS_EXPORTER), b=host()),
     "first deployment": case(None, [db("a")], a=host()),
     "eviction": case(None, [{"kind": "retired", "name": "r"}], a=knows_secrets(a=["old"], gone=["x"], r=["z"]),
                      b=knows_secrets(gone=["y"]), c=host()),
@@ -125,7 +135,7 @@ PLAYBOOK = """
   tasks:
     - import_role: { name: herd, tasks_from: guard }
 
-- hosts: eviction
+- hosts: eviction,alerts_*
   gather_facts: false
   vars:
     herd_updated: false
@@ -141,6 +151,7 @@ PLAYBOOK = """
         that:
           - herd_next_record.hosts | sort == ['a', 'b']
           - (herd_next_record.body | from_json).secrets | items2dict('host', 'names') == expected
+      when: inventory_hostname == 'eviction'
       vars:
         expected: { a: [new, old], b: [new], c: [new], r: [z] }
 """
@@ -192,6 +203,8 @@ def check_cases(program):
             wrong.append(f"{name}: expected {one['refusal']}, found {found}")
     assert not wrong, "\n".join(wrong)
     assert re.findall(r'"(\w+): it has left the source.*: (.*)"', run.stdout) == [("gone", "x, y")], run.stdout
+    warnings = re.findall(r"warning: (\w+) is not monitored until you also deploy node and prometheus", run.stdout)
+    assert warnings == ["c"], run.stdout
 
 
 if __name__ == "__main__":

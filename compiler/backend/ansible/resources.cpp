@@ -5,6 +5,7 @@
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/backend/api/deployment.h"
 #include "compiler/model/secrets_file.h"
+#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/routes.h"
 
@@ -205,6 +206,18 @@ Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel
   return root;
 }
 
+/// Names the services that a new host needs in order to be monitored.
+Document describe_alerts(const model::Model& model, const Deployment::Alerts& alerts) {
+  const auto evaluator = topology::evaluator_of(model);
+  const auto exporter = evaluator.alerts().exporter();
+  auto root = Document::object(evaluator.alerts().span());
+  root.on_one_line = true;
+  root.extra_origins = {evaluator.alerts().span(), exporter.span()};
+  root.put("evaluator", Document::string(alerts.evaluator, evaluator->span));
+  root.put("exporter", Document::string(alerts.exporter, model[*exporter].span));
+  return root;
+}
+
 /// Lists the secrets whose value must not come from the secrets file, which may still have an old one.
 Document describe_secrets_with_source(const model::Model& model, const Deployment& deployment) {
   auto names = Document::array(model[model.cluster].span);
@@ -242,6 +255,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   if (const auto tunnel = topology::encryption_of(model)) {
     root.put("encryption", describe_tunnel(model, tunnel));
   }
+  if (deployment.alerts) root.put("alerts", describe_alerts(model, *deployment.alerts));
 
   auto& resources = root.put("resources", Document::array(span));
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
