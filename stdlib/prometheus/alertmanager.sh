@@ -3,7 +3,7 @@
 #
 #   alertmanager-start [FLAG...]
 #
-# HOST_ADDRESS is the address at which the peers reach this one.
+# HOST_ADDRESS is the address at which the peers reach this one. With HOLD_INTERVAL, the alerts outlast Prometheus.
 set -euo pipefail
 umask 077
 
@@ -21,5 +21,9 @@ tls_server_config:
   client_auth_type: RequireAndVerifyClientCert
 tls_client_config: { cert_file: certificate.pem, key_file: key.pem, ca_file: ca.pem }
 END
+
+if [[ -n ${HOLD_INTERVAL-} ]]; then
+  alertmanager-notify '' hold "$HOLD_INTERVAL" &
+fi
 exec prometheus-start prometheus-alertmanager --cluster.tls-config=/tmp/tls/peers.yml \
   --enable-feature=receiver-name-in-metrics "$@"

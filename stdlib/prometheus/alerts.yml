@@ -7,6 +7,12 @@
 groups:
   - name: herd
     rules:
+      # The values are the present time. After a restart or a full disk, the other series need some intervals to return.
+      - record: herd:clock
+        expr: vector(time())
+      - record: herd:steady
+        expr: herd:clock and count_over_time(herd:clock[\(5 * period - 1)s]) >= 4
+
       # --- Hosts ---
 
       # Prometheus discards the whole answer of such a target.
@@ -25,6 +31,12 @@ groups:
             max by (instance) (node_time_seconds{job="node"}) - max by (instance) (herd_report_time_seconds{job="node"})
               < \(max_report_seconds)
           )
+      # The annotations of each failure read all others, so a host with thousands would keep the rules from finishing.
+      - record: herd:flooded
+        expr: |
+          count by (instance) (
+            herd_check_failed{job="node"} or herd_healthy{job="node"} == 0 or herd_report_failed{job="node"}
+          ) > \(max_failures)
       # A host stays drained while it is powered off.
       - record: herd:drained
         expr: |
@@ -37,7 +49,9 @@ groups:
       - record: herd:monitored
         expr: |
           group by (instance, service, cause) (herd:member) or on (instance, service) label_replace(
-            group by (instance, service) (herd_version{job="node"}), "cause", "new services of $1", "instance", "(.*)"
+            group by (instance, service) (herd_healthy{job="node"} and on (instance, service) herd_version{job="node"})
+              unless on (instance) herd:flooded,
+            "cause", "new services of $1", "instance", "(.*)"
           )
       - record: herd:stopped
         expr: herd:member and on (instance, service) herd_stopped{job="node"}
@@ -123,6 +137,7 @@ groups:
         expr: |
           group by (service, subject) (
             herd_check_failed{job="node", check="route"} and on (instance, service) herd:member
+              unless on (instance) herd:flooded
               unless on (service, subject) label_replace(herd:optional_route, "subject", "$1", "route", "(.*)")
               or herd:unavailable and on (service) herd:source{route!=""}
           )
@@ -142,7 +157,8 @@ groups:
         labels: { kind: host, cause: hosts, service: "\(node.name)", message: is down }
       - record: herd:symptom
         expr: |
-          group by (instance, message) (herd_report_failed{job="node"}) or on (instance) label_replace(
+          topk by (instance) (1, group by (instance, message) (herd_report_failed{job="node"}))
+          or on (instance) label_replace(
             group by (instance) (herd:oversized{job="node"}), "message", "has more metrics than `sample_limit` allows", "", ""
           ) or on (instance) label_replace(
             group by (instance) (up{job="node"}) unless herd:down unless herd:reported,
@@ -156,9 +172,33 @@ groups:
             "message", "$1 has more metrics than `sample_limit` allows, so none of them is stored", "service", "(.*)"
           )
         labels: { kind: scrape, cause: scrapes }
+      # Prometheus keeps each series in memory for up to three hours. After a restart, all series count as added again.
       - record: herd:symptom
         expr: |
-          group by (instance, service, message) (herd_healthy{job="node"} == 0)
+          label_replace(
+            group by (instance, service) (label_replace(
+              sum_over_time(scrape_series_added[3h])
+                - (1 + scalar(max(changes(process_start_time_seconds{job="prometheus"}[3h])) or vector(0)))
+                * max_over_time(scrape_samples_post_metric_relabeling[3h]) > \(max_replaced_series),
+              "service", "$1", "job", "(.*)"
+            )),
+            "message", "the series of $1 keep changing, which can exhaust the memory of Prometheus", "service", "(.*)"
+          )
+        labels: { kind: churn, cause: churn }
+      # Go lets the heap grow to this size before it collects the garbage.
+      - record: herd:symptom
+        expr: group by (instance) (go_memstats_next_gc_bytes{job="prometheus"} > 0.75 * \(mib(group_memory)) * 2 ^ 20)
+        labels:
+          kind: capacity
+          cause: capacity
+          service: \(group_name)-prometheus
+          message: Prometheus needs over 75% of its memory limit of \(mib(group_memory))MiB; raise `memory`
+      - record: herd:symptom
+        expr: group by (instance) (herd:flooded)
+        labels: { kind: flood, cause: floods, service: "\(node.name)", message: over \(max_failures) checks or services fail }
+      - record: herd:symptom
+        expr: |
+          topk by (instance, service) (1, group by (instance, service, message) (herd_healthy{job="node"} == 0))
             * on (instance, service) group_left (cause) herd:monitored
         labels: { kind: service }
       # A missing member hides the failures of its clients, so it must have a message of its own.
@@ -175,7 +215,9 @@ groups:
       - record: herd:symptom
         expr: |
           label_replace(
-            group by (instance, service) (herd:version) and on (service) herd:mixed <= time() - \(120 * period),
+            group by (instance, service) (herd:version) and on (service) (
+              herd:mixed <= time() - \(120 * period) or herd:mixed and on (service) herd:firing{kind="version"}
+            ),
             "message", "$1 has run different versions for over \(2 * period) minutes; complete or roll back its deployment",
             "service", "(.*)"
           )
@@ -185,7 +227,7 @@ groups:
         expr: |
           group by (instance, service, check, subject, message) (
             herd_check_failed{job="node"} and on (instance, service) herd:monitored or herd_check_failed{job="node", service=""}
-          )
+          ) unless on (instance) herd:flooded
       - record: herd:symptom
         expr: label_replace(herd:check{check=~"space|mount|raid", subject!=""}, "cause", "disks of $1", "instance", "(.*)")
         labels: { kind: disk }
@@ -221,8 +263,21 @@ groups:
       - record: herd:observed
         expr: |
           label_join(time() * group without () (herd:symptom), "id", "/", "instance", "service", "route", "kind", "check", "subject")
+      # A failure that has been too short for a message four times. It has an ID of its own, so it hides no longer one.
+      - record: herd:observed
+        expr: |
+          label_replace(label_replace(
+            time() * group without () (topk by (id) (1, last_over_time(herd:missed[\(960 * period)s]))) and on (id) (
+              sum by (id) (count_over_time(herd:missed[\(2880 * period)s])) >= 4
+                or label_replace(herd:firing{id=~".*/again"}, "id", "$1", "id", "(.*)/again")
+            ),
+            "id", "$1/again", "id", "(.*)"), "cause", "recurrences of $1", "cause", "(.*)"
+          )
+      # After an interruption of any length, these are the failures that were firing before it.
       - record: herd:firing
-        expr: herd:failure and on (id) ALERTS{alertname="Failure", alertstate="firing"}
+        expr: |
+          herd:failure and on (id) ALERTS{alertname="Failure", alertstate="firing"}
+            or on (id) last_over_time(herd:sent[1y]) >= scalar(last_over_time(herd:decided[1y]))
       - record: herd:known
         expr: herd:observed or on (id) herd:firing
       # These neither start nor end, because their host or their container is not in a state to tell.
@@ -233,6 +288,7 @@ groups:
               or herd:known and on (instance, service) herd:stopped
               or herd:known{kind!="host"} and on (instance) ALERTS{alertname="Outage", scope="host"}
               or herd:known{kind!~"host|report"} and on (instance) herd:symptom{kind="report"}
+              or herd:firing{kind=~"service|check|disk|route"} and on (instance) herd:flooded unless on (id) herd:observed
               or herd:known{kind=~"check|route"} and on (instance, service) ALERTS{alertname="Outage", scope="member"}
           )
       # A symptom has just ended, and neither an outage nor a command explains it.
@@ -246,11 +302,25 @@ groups:
           )
       - record: herd:recurring
         expr: count_over_time(herd:pause[\(60 * period)s]) >= 3
+      # Such a pause of a failure that has not fired. Those in quick succession count once. The value is the time.
+      - record: herd:missed
+        expr: |
+          herd:observed{id!~".*/again"} offset \(period)s and on (id) herd:pause
+            unless on (id) (herd:firing or last_over_time(herd:missed[\(20 * period)s]))
+      # The resolution repeats the last message, which must be about the failure and not about its repair.
+      - record: herd:described
+        expr: |
+          time() * group without () (
+            herd:firing{kind="service"} and on (id) (
+              herd:observed{message=~".* is starting"}
+                or herd:observed and on (instance) max_over_time(herd_deploying{job="node"}[\(4 * period)s])
+            )
+          ) or on (id) herd:observed
       # A failure outlasts a short gap, and a long one if it keeps recurring.
       - record: herd:ongoing
         expr: |
           (
-            herd:observed or on (id) (
+            herd:described or on (id) (
               herd:failure > time() - \(gap_seconds) or herd:failure > time() - \(20 * period) and on (id) herd:recurring
             )
           ) unless on (id) herd:undecided
@@ -261,6 +331,7 @@ groups:
           time() * group by (id) (
             herd:ongoing
               or herd:firing > time() - \(recovery_seconds) and on (cause) herd:ongoing
+              or herd:firing and on () herd:rule_errors
               or herd:firing > time() - 3600 and on (id) herd:undecided
               or herd:firing and on (id) herd:undecided unless on (instance) herd:drained == 1
                 unless on (instance, service) herd:stopped
@@ -293,12 +364,18 @@ groups:
 
       # The first failure with a cause waits for an outage that explains it, and then fires together with the later ones.
       # Alertmanager's `group_wait` cannot do that, because it does not apply for 15 minutes after a resolution.
+      # Churn does not wait, because Prometheus may not last that long.
+      #
+      # Without current samples, each result would resolve the failures that are firing. So the last term is an error
+      # then, and Prometheus sends nothing. Another server decides, or notify.sh keeps the failures firing.
       - alert: Failure
         expr: |
           group without (message) (herd:failure) and on (id) (
-            herd:firing or herd:candidate <= time() - \(outage_seconds)
+            herd:firing or herd:candidate{cause="churn"} or herd:candidate <= time() - \(outage_seconds)
               and on (cause) herd:candidate <= time() - \(failure_seconds)
-          )
+          ) or (
+            absent(herd:steady == time()) and on () last_over_time(herd:sent[1y]) >= scalar(last_over_time(herd:decided[1y]))
+          ) * on () (vector(1) or label_replace(vector(1), "postponed", "until the samples are current", "", ""))
         # All alerts with one cause have the same annotations.
         annotations:
           summary: |-
@@ -323,7 +400,7 @@ groups:
                 {{- else if eq $i 3 }}; and more{{ end }}
               {{- end }}
             {{- end }}
-            {{- if printf "herd:recurring and on (id) %s" $failures | query }}, repeatedly{{ end }}
+            {{- if or (match "/again$" $labels.id) (printf "herd:recurring and on (id) %s" $failures | query) }}, repeatedly{{ end }}
             {{- $affected := printf "herd:affected{cause=%q}" $labels.cause }}
             {{- $clients := printf `group by (client) (herd:cut_off and on (service) %s)` $affected }}
             {{- $clients = printf `label_replace(%s, "service", "$1", "client", "(.*)")` $clients }}
@@ -349,28 +426,35 @@ groups:
               {{- end }}\(options)
             {{- end }}
 
+      # Each keeps its first message, so that these are few series. The values are the present time.
+      - record: herd:sent
+        expr: |
+          time() * group without () (
+            (herd:sent or on (id) herd:failure) and on (id) ALERTS{alertname="Failure", alertstate="firing"}
+          )
+      - record: herd:decided
+        expr: herd:steady == time()
+
       # --- The monitoring itself ---
 
-      - record: herd:clock
-        expr: vector(time())
-      # An error in the rules occurs on all servers.
+      # An error in the rules occurs on all servers. Those of `Failure` after an interruption do not count.
       - record: herd:rule_errors
         expr: |
           min(
             max by (instance) (
               increase(prometheus_rule_evaluation_failures_total{job="prometheus", rule_group=~".*;herd(-cluster)?"}[\(4 * period)s])
             )
-          ) > 0
+          ) > 0 and count_over_time(herd:steady[\(7 * period - 1)s]) >= 6
       # Prometheus keeps the state of an alert in memory, so this one also fires if it can store nothing.
       - alert: MonitoringFailure
-        expr: group(absent(herd:clock > time() - \(3 * period)) or herd:rule_errors)
-        for: \(5 * period)s
+        expr: group(absent(herd:steady > time() - \(2 * period)) or herd:rule_errors)
+        for: \(6 * period)s
         annotations:
           summary: Prometheus cannot store its samples or evaluate its rules, so the alerts are unreliable; its disk may be full
           next: herdc logs \(group_name)-prometheus\(options)
-      # A query returns samples of up to five minutes ago, so only their times show that they are still being stored.
+      # A query also returns earlier samples, so only their times show that they are still being stored.
       - alert: Heartbeat
-        expr: group(herd:reported > time() - \(3 * period)) unless herd:rule_errors
+        expr: group(herd:reported > time() - \(3 * period)) and herd:steady == time() unless herd:rule_errors
       - alert: Test
         expr: topk by (instance) (1, group by (instance, request) (herd_test{job="node"}))
         annotations:

@@ -5,6 +5,7 @@
 #   alertmanager-notify CLUSTER end-silences
 #   alertmanager-notify CLUSTER post ID TEXT
 #   alertmanager-notify CLUSTER await-test SECONDS
+#   alertmanager-notify CLUSTER hold SECONDS
 #
 # SERVERS has the ADDRESS:PORT of each Alertmanager, separated by spaces.
 # Source: https://github.com/prometheus/alertmanager/blob/v0.28.1/api/v2/openapi.yaml
@@ -62,6 +63,31 @@ post() { # ID TEXT
     request --json @- "$api/alerts"
 }
 
+# Alertmanager resolves an alert that Prometheus has not renewed for four intervals, although nothing has recovered. So
+# this renews those alerts until a Prometheus has worked for long enough to fire them again. It never returns.
+hold() { # INTERVAL
+  local interval=$1 has_heartbeat overdue interrupted_at=$SECONDS
+  while sleep "$((interval / 2))"; do
+    read -r has_heartbeat overdue < <(find_overdue "$interval") || continue
+    if [[ $has_heartbeat != true ]]; then
+      interrupted_at=$SECONDS
+    fi
+    if [[ $overdue != '[]' ]] && ((SECONDS - interrupted_at < 12 * interval)); then
+      request --json @- "$api/alerts" <<<"$overdue" || true
+    fi
+  done
+}
+
+# Prints whether the heartbeat is current, and the renewals of the alerts that are not and whose end would be a message.
+find_overdue() { # INTERVAL
+  request "$api/alerts" | jq --raw-output --argjson interval "$1" '
+    def is_current: .endsAt | sub("[.][0-9]+"; "") | fromdate > now + 2.5 * $interval;
+    def is_silent: .labels.alertname | IN("Heartbeat", "Outage", "Test", "Deployment");
+    def renewal: { labels, annotations, startsAt, generatorURL, endsAt: (now + 4 * $interval | todate) };
+    any(.labels.alertname == "Heartbeat" and is_current) as $has_heartbeat
+    | "\($has_heartbeat) \(map(select(is_current or is_silent | not) | renewal))"'
+}
+
 # Prints "SERVER/CHANNEL SENT FAILED" with the counts of test messages. Any one of the servers may send a message.
 count_tests() {
   local server
@@ -103,5 +129,6 @@ case ${2-} in
   end-silences) end_silences ;;
   post) post "${@:3}" ;;
   await-test) await_test "${@:3}" ;;
-  *) echo "expected a cluster, and silence, end-silences, post or await-test" >&2 && exit 2 ;;
+  hold) hold "${@:3}" ;;
+  *) echo "expected a cluster, and silence, end-silences, post, await-test or hold" >&2 && exit 2 ;;
 esac

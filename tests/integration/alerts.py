@@ -246,6 +246,42 @@ class Alerts(unittest.TestCase):
             with self.subTest(length):
                 timeline.assert_messages("service pinned")
 
+    def test_a_failure_with_long_pauses_has_one_message_after_its_fourth_time(self):
+        timeline = Timeline(self.projects["alerts"], 160)
+        for start in range(3, 160, 35):
+            timeline.fail("pinned", range(start, start + 4))
+        timeline.assert_fires('alertname="Failure"', {110: False, 125: True})
+        timeline.assert_messages(still_firing=["recurrences of service pinned"])
+        timeline.assert_alert(
+            {"id": "ops5/pinned//service///again", "instance": "ops5", "service": "pinned", "kind": "service",
+             "cause": "recurrences of service pinned"},
+            summary="pinned is unhealthy (on ops5), repeatedly", next="herdc logs pinned --host ops5",
+            source=line_of("service pinned", "tests/integration/alerts"))
+        timeline.fail("pinned", range(130, 160))
+        timeline.assert_messages(still_firing=["recurrences of service pinned", "service pinned"])
+
+    def test_series_that_keep_changing_have_a_message_at_once_but_restarts_have_none(self):
+        self.demo.put("ops1", "scrape_samples_post_metric_relabeling", range(END), 15000, job="db")
+        self.demo.put("ops1", "scrape_series_added", range(END), 0, job="db")
+        for time in range(0, 40, 8):
+            self.demo.put("ops1", "scrape_series_added", range(time, time + 1), 15000, job="db")
+            self.demo.put("ops1", "process_start_time_seconds", range(time, END), time, job="prometheus")
+        self.demo.put("ops1", "scrape_series_added", range(40, END), 15000, job="db")
+        self.demo.assert_fires('alertname="Failure", kind="churn", service="db"', {41: False, 42: True})
+
+    def test_prometheus_has_a_message_before_its_memory_is_full(self):
+        self.demo.put("ops1", "go_memstats_next_gc_bytes", range(END), 380 << 20, job="prometheus").assert_messages()
+        self.demo.put("ops1", "go_memstats_next_gc_bytes", LASTING, 390 << 20, job="prometheus")
+        self.demo.assert_messages(still_firing=["capacity"])
+
+    def test_a_flood_of_failures_is_one_alert_and_resolves_nothing(self):
+        self.demo.fail_check("", "firewall", LASTING, ["ops1"])
+        for number in range(250):
+            self.demo.fail_check("edge", "route", range(20, END), ["ops1"], str(number))
+            self.demo.put("ops1", "herd_version", range(20, END), service=f"new{number}")
+            self.demo.put("ops1", "herd_healthy", range(20, END), 0, service=f"new{number}")
+        self.demo.assert_messages(still_firing=["firewall", "floods"])
+
     def test_frequent_deployments_are_no_recurring_failure(self):
         for start in range(3, 45, 6):
             self.demo.fail("pinned", range(start, start + 3)).put("ops5", "herd_deploying", range(start, start + 2))
@@ -311,6 +347,12 @@ class Alerts(unittest.TestCase):
         self.demo.assert_fires('alertname="Heartbeat"', {9: True, 12: False})
         self.demo.assert_fires('alertname="MonitoringFailure"', {9: False, 18: True})
 
+    def test_an_error_in_the_rules_resolves_no_failure(self):
+        for time in range(END):
+            self.demo.put("ops1", "prometheus_rule_evaluation_failures_total", range(time, time + 1), max(time - 20, 0),
+                          job="prometheus", rule_group="/etc/prometheus/herd-alerts.yml;herd")
+        self.demo.fail("pinned", range(3, 24)).assert_messages(still_firing=["service pinned"])
+
     def test_each_check_of_a_host_has_a_message(self):
         self.shop.fail_check("", "isolation", CAUSE, ["ops110"], "web")
         self.shop.fail_check("", "raid", CAUSE, ["ops120"], "arrays")
@@ -336,6 +378,15 @@ class Alerts(unittest.TestCase):
 
     def test_a_message_has_the_cause_the_effects_the_source_and_the_next_command(self):
         self.shop.fail("etcd", LASTING, ["ops110"], "has exited")
+        self.shop.assert_alert(
+            {"instance": "ops110", "service": "etcd", "kind": "service", "cause": "service etcd"},
+            summary="etcd has exited (on ops110): etcd tolerates no further failure", source=line_of("service etcd"),
+            next="herdc logs etcd --host ops110")
+
+    def test_the_states_during_a_repair_do_not_replace_the_message(self):
+        self.shop.fail("etcd", range(3, 30), ["ops110"], "has exited").put("ops110", "herd_deploying", range(30, 33))
+        self.shop.fail("etcd", range(30, 33), ["ops110"], "is absent")
+        self.shop.fail("etcd", range(33, END), ["ops110"], "is starting")
         self.shop.assert_alert(
             {"instance": "ops110", "service": "etcd", "kind": "service", "cause": "service etcd"},
             summary="etcd has exited (on ops110): etcd tolerates no further failure", source=line_of("service etcd"),

@@ -80,11 +80,30 @@ class Cluster(contextlib.ExitStack):
                      *(f"--cluster.peer={other}:9094" for other in self.addresses if other != address)]
             self.run("alertmanager", number, "prometheus-alertmanager", f"--web.listen-address={address}:9093",
                      "--storage.path=data", *(peers if len(self.addresses) > 1 else ["--cluster.listen-address="]))
-            script = (self.directory / "generated/demo/core/alerts-prometheus.sh").read_text()
-            self.servers.append(self.run(
-                "prometheus", number, "prometheus", f"--web.listen-address={address}:9090", "--storage.tsdb.path=data",
-                *set(re.findall(r"--(?:rules\.|enable-feature)[\w.=-]+", script))))
+            script = (self.directory / "generated/demo/core/alerts-alertmanager.sh").read_text()
+            for interval in set(re.findall(r"HOLD_INTERVAL\W+(\d+)", script)):  # as alertmanager.sh does
+                self.spawn(self.notify_command(number, "hold", interval))
+            self.servers.append(self.start_prometheus(number))
         self.wait_for(12, "a heartbeat", lambda: self.heartbeats)
+
+    def start_prometheus(self, number=0):
+        script = (self.directory / "generated/demo/core/alerts-prometheus.sh").read_text()
+        return self.run("prometheus", number, "prometheus", f"--web.listen-address={self.addresses[number]}:9090",
+                        "--storage.tsdb.path=data",
+                        *set(re.findall(r"--(?:rules\.|query\.|enable-feature)[\w.=-]+", script)))
+
+    def stop_prometheus(self, number=0):
+        self.servers[number].kill()
+        self.servers[number].wait()
+
+    def limit_files(self, size, number=0):
+        """A size of 0 has the effect of a full disk."""
+        resource.prlimit(self.servers[number].pid, resource.RLIMIT_FSIZE, (size, resource.RLIM_INFINITY))
+
+    def alerts(self):
+        """Returns the pending and the firing alerts of the first Prometheus, as JSON."""
+        url = f"http://{self.addresses[0]}:9090/api/v1/alerts"
+        return subprocess.run(["curl", "--silent", url], capture_output=True, text=True).stdout
 
     def relocate(self, text, number):
         """Adapts a file of a container to a plain process. The Alertmanager of Debian 12 has no `url_file`."""
@@ -96,10 +115,13 @@ class Cluster(contextlib.ExitStack):
 
     def run(self, name, number, *command):
         home = self.directory / f"{name}{number}"
-        home.mkdir()
+        home.mkdir(exist_ok=True)
         for path in (self.directory / f"generated/demo/core/alerts-{name}/etc/{name}").iterdir():
             (home / path.name).write_text(self.relocate(path.read_text(), number))
-        process = subprocess.Popen([*command, f"--config.file={name}.yml"], cwd=home, stderr=subprocess.DEVNULL)
+        return self.spawn([*command, f"--config.file={name}.yml"], cwd=home)
+
+    def spawn(self, command, **options):
+        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **options)
         self.callback(process.wait)
         self.callback(process.kill)
         return process
@@ -144,9 +166,12 @@ class Cluster(contextlib.ExitStack):
             lines.append(f'herd_healthy{{service="{name}",message="{message}"}} {int(not fails)}')
         return "\n".join(lines) + "\n" + (self.checks if is_first else "")
 
+    def notify_command(self, number, *arguments):
+        script = self.relocate((ROOT / "stdlib/prometheus/notify.sh").read_text(), number)
+        return ["bash", "-c", script, "notify", "demo", *arguments]
+
     def notify(self, *arguments):
-        script = self.relocate((ROOT / "stdlib/prometheus/notify.sh").read_text(), 0)
-        subprocess.run(["bash", "-c", script, "notify", "demo", *arguments], check=True)
+        subprocess.run(self.notify_command(0, *arguments), check=True)
 
     def wait_for(self, intervals, subject, condition, each_interval=lambda: None):
         for _ in range(intervals):
@@ -169,11 +194,52 @@ class Cluster(contextlib.ExitStack):
 
 def full_disk():
     with Cluster() as cluster:
-        resource.prlimit(cluster.servers[0].pid, resource.RLIMIT_FSIZE, (0, 0))
+        cluster.unhealthy = {"web"}
+        cluster.expect("firing web is unhealthy")
+        cluster.limit_files(0)
         cluster.expect("firing Prometheus cannot store its samples")
         heartbeats = len(cluster.heartbeats)
         cluster.expect_none(6)
         assert len(cluster.heartbeats) == heartbeats, "the heartbeat goes on"
+        cluster.limit_files(resource.RLIM_INFINITY)
+        cluster.expect("resolved Prometheus cannot store its samples")
+        cluster.expect_none(3)
+        cluster.unhealthy = set()
+        cluster.expect("resolved web is unhealthy", within=8)
+
+
+def full_disk_of_one_of_two_servers():
+    with Cluster(hosts=2) as cluster:
+        cluster.unhealthy = {"web"}
+        cluster.expect("firing web is unhealthy")
+        cluster.limit_files(0, number=1)
+        cluster.expect("firing Prometheus cannot store its samples")
+        cluster.unhealthy = set()
+        cluster.expect("resolved web is unhealthy", within=12)
+        cluster.expect_none(6)
+
+
+def crash_of_the_only_server():
+    with Cluster() as cluster:
+        cluster.checks = 'herd_check_failed{service="",check="firewall",subject="",message="rules are lost"} 1\n'
+        cluster.unhealthy = {"db"}
+        cluster.expect("firing db is unhealthy", "firing rules are lost")
+        cluster.stop_prometheus()
+        cluster.checks = ""
+        cluster.expect_none(8)
+        cluster.start_prometheus()
+        cluster.expect("resolved rules are lost", within=26)
+        cluster.expect_none(3)
+
+
+def restart_during_an_outage():
+    with Cluster() as cluster:
+        cluster.unhealthy = {"db"}
+        cluster.expect("firing db is unhealthy")
+        cluster.stop_prometheus()
+        cluster.unhealthy = {"web"}  # an outage of db hides that
+        cluster.start_prometheus()
+        cluster.expect("resolved db is unhealthy", "firing web is unhealthy", within=30)
 
 
 def unhealthy_half_of_the_time():
@@ -221,15 +287,11 @@ def repair_during_an_outage():
 
 def servers_that_see_a_recovery_at_different_times():
     with Cluster(hosts=2) as cluster:
-        def is_firing_on_first_server():
-            url = f"http://{cluster.addresses[0]}:9090/api/v1/alerts"
-            return '"Failure"' in subprocess.run(["curl", "--silent", url], capture_output=True, text=True).stdout
-
         cluster.unhealthy = {"web"}
         cluster.expect("firing web is unhealthy")
         cluster.unhealthy, cluster.stale_view = set(), {"web"}
         cluster.expect_none(6)
-        assert is_firing_on_first_server(), "Alertmanager gets both a resolution and the failure"
+        assert '"Failure"' in cluster.alerts(), "Alertmanager gets both a resolution and the failure"
         cluster.stale_view = None
         cluster.expect("resolved web is unhealthy", within=12)
         cluster.expect_none(5)
@@ -243,8 +305,27 @@ def oversized_targets():
         cluster.expect_none(6)
 
 
-CASES = [full_disk, unhealthy_half_of_the_time, retries_of_a_failed_command, route_without_a_server_during_a_command,
-         repair_during_an_outage, servers_that_see_a_recovery_at_different_times, oversized_targets]
+def series_that_keep_changing():
+    with Cluster() as cluster:
+        def replace_series():
+            cluster.db_metrics = "".join(f'rows{{id="{random.random()}"}} 1\n' for _ in range(15000))
+
+        # Prometheus would reach its memory limit after 17 intervals.
+        cluster.expect("firing the series of db keep changing", within=12, each_interval=replace_series)
+
+
+def exporter_that_floods_the_rules():
+    with Cluster() as cluster:
+        cluster.checks = "".join(f'herd_check_failed{{service="edge",check="route",subject="{number}"}} 1\n'
+                                 for number in range(5000))
+        cluster.unhealthy = {"web"}
+        cluster.expect("firing over 500 checks or services fail", "firing web is unhealthy")
+
+
+CASES = [full_disk, full_disk_of_one_of_two_servers, crash_of_the_only_server, restart_during_an_outage,
+         unhealthy_half_of_the_time, retries_of_a_failed_command, route_without_a_server_during_a_command,
+         repair_during_an_outage, servers_that_see_a_recovery_at_different_times, oversized_targets,
+         series_that_keep_changing, exporter_that_floods_the_rules]
 
 
 def passes(case):

@@ -36,7 +36,7 @@ for host in "${machines[@]}"; do echo "nameserver $network.1" | on "$host" tee /
 for name in webhook slack heartbeat; do echo "http://receiver.test:8025/$name-$secret_marker" >"$home/$name"; done
 echo "$secret_marker" >"$home/smtp"
 store_secret alerts-login <<<old-password
-store_secret alerts-node-login <<<node-password
+store_secret alerts-node-login <<<old-node-password
 
 # Prints the status and the summary of each message to the webhook, except for the results of deployments.
 messages() {
@@ -85,7 +85,7 @@ Next: herdc logs web --host ops110" "$(last email .text)"
 log "the repair by a deployment is reported despite its silence"
 change cluster.herd '"v1"' '"v2"'
 deploy --limit ops110
-wait_for 120 "the resolution" has_message 'resolved web ' # its last state may be from the deployment
+wait_for 120 "the resolution" has_message 'resolved web has exited'
 
 count_versions() { # SERVICE
   local host
@@ -111,9 +111,10 @@ assert_messages 3
 
 log "new secrets, of which one is wrong"
 store_secret alerts-login <<<new-password
+store_secret alerts-node-login <<<new-node-password
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 read -r lock_id _ < <(on ops100 cat /run/herd/e2e.deployment)
-deploy --only alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
+deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
 refused "webhook: the receiver cannot be reached, or has rejected the message" herdc alerts test --limit ops110
 assert_output "slack: the receiver has accepted the message"
 for password in old-password ''; do
@@ -131,6 +132,8 @@ log "an exporter can neither read the host's files nor set a silence"
 as_exporter() { on ops110 docker exec alerts-node "$@"; }
 assert_equal "the secrets in its reach" /run/secrets/alerts-node-login \
   "$(as_exporter sh -c 'find / -path /proc -prune -o -name "*-login" -print 2>/dev/null || true')"
+assert_equal "the processes in its reach" '' \
+  "$(as_exporter sh -c 'grep -lx -e dockerd -e prometheus /proc/*/comm || true')"
 assert_equal "the answer of Alertmanager" 401 "$(as_exporter curl --silent --header @/tmp/login --output /dev/null \
   --write-out '%{http_code}' http://127.0.0.1:9093/api/v2/silences)"
 
@@ -150,6 +153,12 @@ wait_for 300 "the message about the memory" in_slack "web: $kills"
 wait_for 120 "the message about the firewall" in_slack 'and have been restored'
 on ops110 iptables -t mangle -C INPUT -j HERD-INPUT || fail "the rules are still missing"
 refused "$kills" herdc status --limit ops110
+
+log "a failure outlasts the loss of all Prometheus servers"
+for host in "${machines[@]}"; do on "$host" docker pause alerts-prometheus; done
+sleep 30 # Alertmanager would resolve it after 20 s
+api ops100 alerts | jq --exit-status 'any(.labels.service == "worker")' || fail "the failure has been resolved"
+for host in "${machines[@]}"; do on "$host" docker unpause alerts-prometheus; done
 
 log "dockerd stops on the only host that is left"
 power_off ops110

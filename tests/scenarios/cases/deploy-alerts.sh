@@ -28,7 +28,7 @@ new_messages() {
 has_new_messages() { sleep 2 && (($(new_messages | wc -l) >= $1)); }
 
 # expect_messages firing|resolved PATTERN…: waits for one message for each extended regular expression, and no other.
-# A resolution repeats the last state of the failure, such as "is starting", so its pattern must allow for that.
+# A resolution repeats the last state of the failure.
 expect_messages() {
   local pattern
   wait_for 400 "$(($# - 1)) $1 messages" has_new_messages "$(($# - 1))"

@@ -19,5 +19,5 @@ on ops120 rm /srv/orders/{stuck,large}
 on ops110 docker start etcd
 on ops100 chmod u+w /srv/shop/cache
 expect 0 workstation herdc restart cache
-expect_messages resolved "${causes[@]:0:2}" 'etcd .* \(on ops110\)' 'cache .* \(on ops100\)'
+expect_messages resolved "${causes[@]:0:3}" 'cache .* \(on ops100\)'
 expect_calm
