@@ -56,6 +56,21 @@
   loop_control:
     label: "{{ item.host }}"
 
+# Prometheus scrapes only the hosts that the source had when it was last deployed.
+- name: Warn of the new hosts that the alerts do not know
+  ansible.builtin.debug:
+    msg: >-
+      warning: {{ item }} is not monitored until you also deploy {{ herd_cluster.alerts.exporter }} and
+      {{ herd_cluster.alerts.evaluator }}
+  vars:
+    herd_exporters: "{{ herd_services | selectattr('name', '==', herd_cluster.alerts.exporter) | map(attribute='hosts') | flatten }}"
+    herd_evaluators: "{{ herd_services | selectattr('name', '==', herd_cluster.alerts.evaluator) | map(attribute='hosts') | flatten }}"
+  loop: "{{ herd_machines | intersect(herd_selected) if herd_accepted and 'alerts' in herd_cluster else [] }}"
+  when:
+    - item not in herd_cluster.resources | selectattr('kind', '==', 'retired') | map(attribute='name') | list
+    - "[herd_cluster.alerts.exporter, item] not in herd_survey.deployed"
+    - item not in herd_exporters or herd_evaluators | intersect(herd_selected) | length == 0
+
 # The first host also cleans up those that are not in the play.
 - name: Store the record, release the lock, and remove the files and secrets of this run
   ansible.builtin.shell: |
