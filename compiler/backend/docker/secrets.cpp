@@ -1,5 +1,5 @@
 // Secrets of services, as files in /run/secrets and as environment variables.
-// See runtime/service/secrets.sh.
+// See runtime/inputs/secrets.sh.
 
 #include <fmt/format.h>
 
