@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/model/topology/access.h"
+#include "compiler/model/topology/isolation/access.h"
 
 namespace herdc::diff {
 namespace {

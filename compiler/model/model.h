@@ -222,7 +222,7 @@ struct Model {
   IdVector<InputFileId, InputFile> files;
   std::vector<Edge> edges;               ///< Sorted and unique.
   std::vector<Edge> outside_edges;       ///< Edges that start in another cluster.
-  std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/access.h.
+  std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/isolation/access.h.
   AppAddresses app_addresses;            ///< Those that the source reads, in all clusters.
   DeclId cluster;
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.

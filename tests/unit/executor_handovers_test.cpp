@@ -3,7 +3,7 @@
 
 #include <regex>
 
-#include "compiler/deploy/planner/route_moves.h"
+#include "compiler/deploy/planner/routes/route_moves.h"
 #include "compiler/diff/route_table.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"

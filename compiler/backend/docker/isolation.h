@@ -5,7 +5,7 @@
 
 #include "compiler/backend/api/state.h"
 #include "compiler/formats/artifact/lines.h"
-#include "compiler/model/topology/access.h"
+#include "compiler/model/topology/isolation/access.h"
 
 /// The generated side of the isolation of containers. runtime/host/isolation.sh turns it into firewall rules.
 namespace herdc::docker {

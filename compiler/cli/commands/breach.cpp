@@ -5,7 +5,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/deploy/executor/display/table.h"
-#include "compiler/model/topology/breach.h"
+#include "compiler/model/topology/isolation/breach.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"

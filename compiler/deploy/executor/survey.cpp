@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/deploy/planner/route_moves.h"
+#include "compiler/deploy/planner/routes/route_moves.h"
 #include "compiler/deploy/planner/secret_users.h"
 
 namespace herdc::deploy {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/planner/data_moves.h"
-#include "compiler/deploy/planner/route_names.h"
+#include "compiler/deploy/planner/data/data_moves.h"
+#include "compiler/deploy/planner/routes/route_names.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/ports.h"

@@ -6,12 +6,12 @@
 #include <ranges>
 
 #include "compiler/deploy/planner/concurrency.h"
-#include "compiler/deploy/planner/data_moves.h"
+#include "compiler/deploy/planner/data/data_moves.h"
+#include "compiler/deploy/planner/data/migrations.h"
+#include "compiler/deploy/planner/data/moved_names.h"
 #include "compiler/deploy/planner/eviction.h"
-#include "compiler/deploy/planner/handovers.h"
 #include "compiler/deploy/planner/intent.h"
-#include "compiler/deploy/planner/migrations.h"
-#include "compiler/deploy/planner/moved_names.h"
+#include "compiler/deploy/planner/routes/handovers.h"
 #include "compiler/deploy/planner/secret_users.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"

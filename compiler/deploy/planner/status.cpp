@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/planner/route_names.h"
+#include "compiler/deploy/planner/routes/route_names.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "compiler/model/model.h"
-#include "compiler/model/topology/breach.h"
+#include "compiler/model/topology/isolation/breach.h"
 
 /// The format-independent content of `herdc graph`: dependencies, and the resources allocated on each
 /// machine. `herdc lineage` uses only the nodes and edges.

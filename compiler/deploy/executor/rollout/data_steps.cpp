@@ -7,7 +7,7 @@
 
 #include "compiler/deploy/executor/display/status_details.h"
 #include "compiler/deploy/executor/rollout/steps.h"
-#include "compiler/deploy/planner/data_moves.h"
+#include "compiler/deploy/planner/data/data_moves.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 

@@ -1,5 +1,5 @@
 // The steps that pass a route, a port or a volume from one service to another, and their undoing. See
-// planner/handovers.h.
+// planner/routes/handovers.h.
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 
 #include <ranges>
 
-#include "compiler/deploy/planner/route_names.h"
+#include "compiler/deploy/planner/routes/route_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {

@@ -1,4 +1,4 @@
-#include "compiler/model/topology/breach.h"
+#include "compiler/model/topology/isolation/breach.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include "compiler/model/host_paths.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/model/topology/access.h"
+#include "compiler/model/topology/isolation/access.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/own_names.h"

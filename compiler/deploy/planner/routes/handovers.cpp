@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/handovers.h"
+#include "compiler/deploy/planner/routes/handovers.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/data_moves.h"
+#include "compiler/deploy/planner/data/data_moves.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <functional>
 #include <ranges>
 
-#include "compiler/deploy/planner/moved_names.h"
+#include "compiler/deploy/planner/data/moved_names.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/precedence.h"
+#include "compiler/deploy/planner/routes/precedence.h"
 
 namespace herdc::deploy {
 

@@ -12,8 +12,8 @@
 #include <algorithm>
 #include <ranges>
 
-#include "compiler/deploy/planner/handovers.h"
-#include "compiler/deploy/planner/precedence.h"
+#include "compiler/deploy/planner/routes/handovers.h"
+#include "compiler/deploy/planner/routes/precedence.h"
 
 namespace herdc::deploy {
 namespace {

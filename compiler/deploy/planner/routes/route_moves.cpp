@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/route_moves.h"
+#include "compiler/deploy/planner/routes/route_moves.h"
 
 #include <algorithm>
 #include <ranges>

@@ -1,4 +1,4 @@
-#include "compiler/model/topology/access.h"
+#include "compiler/model/topology/isolation/access.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "compiler/deploy/planner/draft.h"
-#include "compiler/deploy/planner/route_moves.h"
+#include "compiler/deploy/planner/routes/route_moves.h"
 
 /// Plans the routes, ports and volumes that pass from one service to another. After each step of the plan:
 ///

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/planner/data_moves.h"
+#include "compiler/deploy/planner/data/data_moves.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
 

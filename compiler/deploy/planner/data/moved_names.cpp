@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/moved_names.h"
+#include "compiler/deploy/planner/data/moved_names.h"
 
 #include <fmt/format.h>
 

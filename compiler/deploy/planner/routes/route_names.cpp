@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/route_names.h"
+#include "compiler/deploy/planner/routes/route_names.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/migrations.h"
+#include "compiler/deploy/planner/data/migrations.h"
 
 #include "compiler/formats/artifact/advice.h"
 
