@@ -9,11 +9,13 @@ namespace CLI {
 class App;
 }
 
+/// The list of commands, from which the parser, the help, the completion and the man page are made.
 namespace herdc::cli {
 
 /// The headings of `herdc --help`, in order.
 enum class Topic { start, write, review, deploy, operate, help };
 
+/// One subcommand. `add_options` binds its options to `Options`, and `run` returns its exit status.
 struct Command {
   Topic topic;
   std::string_view name;

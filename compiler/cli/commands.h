@@ -2,6 +2,8 @@
 
 #include "compiler/cli/options.h"
 
+/// The entry points of the program and of its commands. An exit status is 0 for success, 1 if errors or
+/// differences were reported, and 2 if the command could not run.
 namespace herdc::cli {
 
 /// Runs herdc with the given command-line arguments, excluding the program name. Returns the exit status.

@@ -10,12 +10,14 @@
 #include "compiler/support/platform/environment.h"
 #include "compiler/tools/project/project.h"
 
+/// The parsed command line. All commands share one `Options`, and each reads only its own members.
 namespace herdc::cli {
 
 using platform::Environment;
 
 using tools::default_entry;
 
+/// The value of `--color`.
 enum class Color { automatic, always, never };
 
 /// The options of `herdc audit`.
@@ -174,6 +176,7 @@ struct OptionUsage {
   std::string summary;
 };
 
+/// A command with its options, as `--help` describes it.
 struct CommandUsage {
   std::string name;
   std::string summary;

@@ -6,6 +6,7 @@
 /// The options `--format` and `--output` of `herdc graph` and `herdc lineage`.
 namespace herdc::cli {
 
+/// A value of `--format`, with the extension of `--output` that selects it.
 struct PictureFormat {
   std::string_view name;
   std::string_view extension;

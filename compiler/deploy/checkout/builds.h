@@ -5,8 +5,10 @@
 #include "compiler/deploy/checkout/signed_builds.h"
 #include "compiler/deploy/executor/session.h"
 
+/// The builds of a checkout's images: which are outdated, where they are made, and which can be trusted.
 namespace herdc::deploy {
 
+/// Where and how the outdated images are built, and the key that signs them.
 struct BuildRequest {
   Names build_hosts = {};        ///< the hosts that are preferred to the local Docker engine
   std::string network = {};      ///< empty for Docker's default

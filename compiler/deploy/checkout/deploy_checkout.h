@@ -4,8 +4,10 @@
 #include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/session.h"
 
+/// Connects a checkout to the executor, for the commands that deploy sources.
 namespace herdc::deploy {
 
+/// The members of `Request` that the command decides. The others come from the checkout.
 struct CheckoutRequest {
   Identities identities;
   HistoryEntry entry;

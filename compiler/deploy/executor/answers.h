@@ -31,6 +31,7 @@ struct Answer {
   std::string reason() const;
 };
 
+/// The answer of `identify`.
 struct IdentityAnswer : Answer {
   IdentityReport identity = {};  ///< valid if the answer is `ok`
 };
@@ -45,23 +46,28 @@ struct TextAnswer : Answer {
   std::string text = {};  ///< empty unless the answer is `ok`
 };
 
+/// The answer of an operation that selects some of the names that it was given.
 struct NamesAnswer : Answer {
   std::set<std::string> names = {};  ///< only such as were asked for
 };
 
+/// The answer of `find_outdated`.
 struct CopiesAnswer : Answer {
   std::vector<SecretCopy> copies = {};  ///< only such as were asked for
 };
 
+/// The answer of a service's script. `service` is unset if the script has failed before its report.
 struct ServiceAnswer : Answer {
   std::optional<ServiceReport> service = {};
 };
 
+/// The state of the routes of one proxy.
 struct RoutesAnswer : Answer {
   /// The backends without a healthy server. Unset if the proxy is stopped or does not respond.
   std::optional<Report::Strings> dead = {};
 };
 
+/// The answer of `resume`.
 struct ResumeAnswer : Answer {
   /// Returns whether a server has failed its health check. It has been enabled nevertheless.
   bool is_rejected() const { return status == 1; }
@@ -69,10 +75,12 @@ struct ResumeAnswer : Answer {
   bool has_resumed() const { return ok() || is_rejected(); }
 };
 
+/// The answer of `pull`.
 struct PullAnswer : Answer {
   std::map<std::string, std::string> missing = {};  ///< why each image was not pulled, by its reference
 };
 
+/// The answer of `copy_from`.
 struct TransferAnswer : Answer {
   std::int64_t bytes = 0;  ///< that a pass has sent
 };
@@ -83,6 +91,7 @@ struct OfferAnswer : Answer {
   bool is_hidden = false, is_open = false;
 };
 
+/// The answer of `count_layers`.
 struct LayersAnswer : Answer {
   std::size_t count = 0;  ///< never more than were asked for
 };

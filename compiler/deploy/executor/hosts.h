@@ -5,6 +5,7 @@
 #include "compiler/remote/secrets.h"
 #include "compiler/remote/transport.h"
 
+/// The connections to the hosts of a command.
 namespace herdc::deploy {
 
 using Words = std::vector<std::string>;
@@ -12,6 +13,7 @@ using Words = std::vector<std::string>;
 /// Concatenates lists of words.
 Words concat(std::initializer_list<Words> lists);
 
+/// The options of a command that apply to all of its operations.
 struct Settings {
   std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
   int wait_seconds = 120;     ///< the time that a service may take to become healthy

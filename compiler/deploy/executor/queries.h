@@ -6,6 +6,7 @@
 /// The commands that need no plan and no lock.
 namespace herdc::deploy {
 
+/// The options of `query_status`.
 struct StatusQuery {
   bool measures_usage = false;
   /// The answers of hosts that have just been probed with their checks, and are not asked again.

@@ -6,11 +6,13 @@
 #include "compiler/deploy/executor/revisions.h"
 #include "compiler/deploy/planner/new_images.h"
 
+/// One run of a command that changes hosts, from taking their locks to releasing them.
 namespace herdc::deploy {
 
 /// Decides whether images may be put into service. Returns false after an error event.
 using ImageCheck = std::function<bool(const NewImages&, ImageArchives&)>;
 
+/// The inputs of `deploy` other than the hosts. Its functions let the caller ask the user and check images.
 struct Request {
   Identities identities;           ///< the result of `identify_hosts`
   const Target* target = nullptr;  ///< if null, the sources are neither checked nor recorded

@@ -9,6 +9,7 @@
 /// times and the digests. The other strings may contain anything.
 namespace herdc::deploy {
 
+/// One command that has changed the cluster, or has tried to.
 struct HistoryEntry {
   std::string id;  ///< when the command started: "2026-12-29T10:15:30.123Z"
   std::string user, machine, command;
@@ -27,6 +28,7 @@ struct HistoryEntry {
 /// Oldest first.
 using History = std::vector<HistoryEntry>;
 
+/// Returns the object that is one line of a log; see `merge_logs`.
 json::Value to_json(const HistoryEntry& entry);
 
 /// Combines the logs of several hosts, each of which has one `to_json` per line. Skips damaged lines, and

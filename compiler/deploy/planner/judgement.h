@@ -19,6 +19,7 @@ struct Problem {
   bool is_new = true;        ///< it was not there before the deployment
 };
 
+/// The problems that remain after a deployment. It has passed if all are warnings.
 struct Judgement {
   std::vector<Problem> problems;
 

@@ -11,6 +11,7 @@ namespace herdc::deploy {
 /// The steps that must all finish before the next stage starts.
 using Stage = std::vector<Step>;
 
+/// What a command will do, in order, or why it must not.
 struct Plan {
   std::vector<Stage> stages;
   std::vector<std::string> refusals;      ///< if there is one, no step may run

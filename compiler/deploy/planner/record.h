@@ -30,6 +30,7 @@ struct Snapshot {
   Names inputs = {};
 };
 
+/// Serializes a snapshot as JSON, without its `inputs`.
 std::string write_snapshot(const Snapshot& snapshot);
 /// Parses the result of `write_snapshot`. Every empty file counts as a placeholder.
 Result<Snapshot> parse_snapshot(std::string_view text);

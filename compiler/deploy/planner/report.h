@@ -54,23 +54,27 @@ struct IdentityReport : Report {
   bool is_drained = false, is_new = false, claimable = false;
 };
 
+/// The deployment that holds the lock of a host.
 struct LockReport : Report {
   ReportedName token;
   std::string user, machine, pid, since;
 };
 
+/// Whether the host has the present release, and what is drained.
 struct FilesReport : Report {
   ReportedNames linked;
   ReportedReferences drained;
   bool is_drained = false;
 };
 
+/// The operating system of a host that herdc has installed.
 struct OsReport : Report {
   std::string summary;
   ReportedReference image;
   Strings drift;
 };
 
+/// The result of machines/GROUP/prepare.sh.
 struct SetupReport : Report {
   bool needs_docker = false;
 };
@@ -85,6 +89,7 @@ struct TunnelReport : Report {
   bool is_enforced() const { return stage == "enforced"; }
 };
 
+/// The result of the script of a service or a job. `resource` is its name.
 struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
   ReportedReference image;
@@ -95,6 +100,7 @@ struct ServiceReport : Report {
   Strings blockers;
 };
 
+/// A container on the host, which need not be declared. `resource` is its name.
 struct ContainerReport : Report {
   ReportedName service;
   ReportedReference image;
@@ -135,27 +141,33 @@ struct UsageReport : Report {
   bool is_open = false;              ///< the mode of the volume itself does not
 };
 
+/// The members that must join or leave an ensemble.
 struct MembersReport : Report {
   ReportedReferences joining, leaving;
 };
 
+/// The state of the running proxy `resource`.
 struct RoutesReport : Report {
   ReportedNames drained;
 };
 
+/// The routes that the proxy `resource` has now.
 struct RouteTableReport : Report {
   Strings routes, held;
 };
 
+/// An image that the host could not fetch. `resource` is its reference.
 struct ImageReport : Report {
   std::string summary;
 };
 
+/// The result of slaves/POOL/provision.sh.
 struct AgentReport : Report {
   Strings removals;
   ReportedNames restarts;
 };
 
+/// The last line of a launcher. It has an `error` if the scheduler `resource` could not be asked.
 struct LauncherReport : Report {};
 
 /// The kinds `app` and `job`.

@@ -13,12 +13,15 @@ enum class HostState { serving, drained };
 
 // --- Hosts ---
 
+/// Makes this deployment the owner of a host.
 struct TakeOver {};
 
+/// Installs the generated files that a host needs, which are its release.
 struct DeliverFiles {
   std::vector<std::string> in_sync = {};  ///< the services that already match the files
 };
 
+/// Runs prepare.sh of the host's group.
 struct SetUpHost {};
 
 /// Exchanges the public keys, sends all traffic through the tunnel, and drops cleartext. The hosts take each
@@ -31,6 +34,7 @@ struct Decrypt {};
 /// Removes the retired hosts from the tunnel.
 struct RevokeKeys {};
 
+/// Makes a host pull images, or sends them to it.
 struct DeliverImages {
   std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
   Names references = {};                             ///< of the images that it lacks
@@ -39,6 +43,7 @@ struct DeliverImages {
   std::map<std::string, std::vector<std::string>> references_by_service = {};
 };
 
+/// Runs images/gc.sh.
 struct RemoveOldImages {};
 
 /// Removes the containers that services have replaced with --adopt.
@@ -99,6 +104,7 @@ struct ChangeMembers {
   const Deployment::Service* service;
 };
 
+/// Removes a service from a host, and keeps its data.
 struct RemoveService {
   std::string name;
   const Deployment::Service* declared;  ///< null unless the source still has it on other hosts
@@ -160,6 +166,7 @@ struct FenceData {
   std::string restored_storage;
 };
 
+/// Deletes the data that a move or a restore has left behind.
 struct DeleteCopy {
   std::string storage;
   bool makes_room = false;  ///< this deployment puts other data there
@@ -206,6 +213,7 @@ enum class HandoverRole {
 
 // --- Agents and schedulers ---
 
+/// Runs provision.sh of the agent's pool.
 struct ProvisionAgent {
   std::string pool;
 };
@@ -228,6 +236,7 @@ struct StopWorkloads {
   bool prunes = false;  ///< `ids` are all those that are no longer declared
 };
 
+/// Makes a scheduler replace the tasks of an app.
 struct RestartApp {
   const Deployment::Launcher* launcher;
   std::string app;
@@ -253,6 +262,7 @@ struct MarkHost {
   HostState state;
 };
 
+/// Reboots a host, and waits for it.
 struct Reboot {
   bool upgrades = false;  ///< the packages, first
 };
@@ -262,6 +272,7 @@ struct FetchOs {
   const Deployment::OperatingSystem* os;
 };
 
+/// Replaces the operating system of a host.
 struct Reinstall {};
 
 /// Deploys everything to a host that has been reinstalled.

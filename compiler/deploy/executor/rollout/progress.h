@@ -5,8 +5,10 @@
 
 #include "compiler/deploy/executor/host_client.h"
 
+/// The events and the failure state that all steps of a rollout share.
 namespace herdc::deploy {
 
+/// Returns whether the command has received an interrupt, such as Ctrl-C.
 bool was_interrupted();
 
 /// Reports how the execution of a plan goes. Several threads may use it at once.

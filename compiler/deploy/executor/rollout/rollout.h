@@ -2,11 +2,13 @@
 
 #include "compiler/deploy/executor/images.h"
 
+/// The execution of a plan, stage by stage. steps.h has the functions of each type of step.
 namespace herdc::deploy {
 
 /// Returns the answer of a host's probe.
 using Examiner = std::function<ReportAnswer(const std::string& host)>;
 
+/// What a rollout needs from its session.
 struct Hooks {
   std::function<bool(const std::string& host)> redeploy = {};  ///< carries out a `Redeploy`
   /// See `Request::ask`.

@@ -15,6 +15,7 @@ struct Transfer {
   std::string resource;  ///< for display: "port 80/tcp"
 };
 
+/// The ports and volumes that pass between services, and the proxies whose routes change.
 struct Handovers {
   std::vector<Transfer> transfers;
   std::vector<ProxyChange> proxies;
