@@ -29,6 +29,13 @@
       {%- set used_intent = latest.used_intent if herd_has_failed or herd_unselected else
             latest.used_intent | reject('match', 'previous ') | list + herd_relocations | map(attribute='intent') | list -%}
 
+      {#- The data of a removed app stays on record until it has a successor. -#}
+      {%- set owners = herd_services | rejectattr('job', 'defined') | list -%}
+      {%- set taken_names = owners | map(attribute='name') | list + herd_app_data | map(attribute='app') | list -%}
+      {%- set taken_volumes = owners | map(attribute='volumes', default=[]) | flatten + herd_app_data | map(attribute='volume') | list -%}
+      {%- set former_app_data = latest.get('app_data', []) -%}
+      {%- set app_data = former_app_data | rejectattr('app', 'in', taken_names) | rejectattr('volume', 'in', taken_volumes) | list + herd_app_data -%}
+
       {#- A missing record shows that a host has lost its data, so it gets none until its services have been deployed. -#}
       {%- set declared = herd_cluster.resources | selectattr('kind', '==', 'service') | map(attribute='name') | list -%}
       {%- set awaiting = latest.data | selectattr('service', 'in', declared | difference(completed)) | map(attribute='host')
@@ -42,11 +49,12 @@
 
       {#- herdc records no replicas, so those are no reason. -#}
       {%- set sole_copies = locations | selectattr('service', 'in', herd_services | selectattr('keeps_data', 'defined') | map(attribute='name') | list) -%}
-      {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list -%}
+      {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list
+                               or app_data | reject('in', former_app_data) | list -%}
       {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
                           or has_other_secrets or used_intent | symmetric_difference(latest.used_intent) -%}
       {#- Any host can add itself to `data`, so only the locations of this run may be the source of a move. -#}
-      {%- set body = {'versions': [], 'data': data, 'placements': locations,
+      {%- set body = {'versions': [], 'data': data, 'placements': locations, 'app_data': app_data,
                       'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
       {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
   when: herd_accepted and not ansible_check_mode

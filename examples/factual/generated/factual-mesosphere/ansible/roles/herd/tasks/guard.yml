@@ -69,6 +69,36 @@
       {%- endfor -%}
       {{ losses | unique }}
 
+# A launcher compares the mounts of an app within its own scheduler or namespace. Only the record knows of the others.
+- name: Find the data that would stay on another scheduler, or with a former service or app
+  ansible.builtin.set_fact:
+    herd_app_losses: >-
+      {%- set losses, latest = [], herd_survey.latest -%}
+      {%- set recorded, declared = latest.get('app_data', []), herd_app_data -%}
+      {%- set new = declared | reject('in', recorded) | list -%}
+      {%- set left = herd_relocations | rejectattr('intent', 'in', latest.used_intent) | selectattr('data', '==', 'leave')
+                     | map(attribute='at') | flatten -%}
+      {%- set new_services = herd_services | selectattr('volumes', 'defined') | rejectattr('job', 'defined')
+                             | rejectattr('name', 'in', latest.data | map(attribute='service') | list) | list -%}
+
+      {%- for old in recorded if old.location not in left -%}
+        {%- set successors = declared | selectattr('app', '==', old.app) | list + new | selectattr('volume', '==', old.volume) | list -%}
+        {%- set heirs = new_services | selectattr('name', '==', old.app) | list + new_services | selectattr('volumes', 'contains', old.volume) | list -%}
+        {%- set owners = successors | select('in', new) | map(attribute='app') | list + heirs | map(attribute='name') | list -%}
+        {%- for owner in owners if old.site not in successors | map(attribute='site') | list -%}
+          {%- set _ = losses.append({'owner': owner, 'volume': old.volume, 'place': 'at %s (%s)' % (old.location, old.site)}) -%}
+        {%- endfor -%}
+      {%- endfor -%}
+
+      {%- set services = herd_cluster.resources | selectattr('kind', '==', 'service') | map(attribute='name') | list -%}
+      {%- for old in latest.data if old.service not in services and old.host not in left | map('regex_replace', ':.*', '') | list -%}
+        {%- for now in new if now.app == old.service or now.volume in old.volumes -%}
+          {%- set volume = now.volume if now.volume in old.volumes else old.volumes | first -%}
+          {%- set _ = losses.append({'owner': now.app, 'volume': volume, 'place': 'on ' ~ old.host}) -%}
+        {%- endfor -%}
+      {%- endfor -%}
+      {{ losses | unique }}
+
 - name: Refuse to leave data behind
   ansible.builtin.fail:
     msg: "{{ herd_problems | trim }}"
@@ -95,9 +125,14 @@
         Move or restore it with `herdc deploy`. To go on without it, add {{ loss.volume }} to herd_allow_data_change.
       {%   endif %}
       {% endfor %}
+      {% for loss in herd_app_losses if loss.volume not in settled %}
+      {{ loss.owner }} would run without the data of the volume {{ loss.volume }}, which is {{ loss.place }}.
+        Add the `previous` block that `herdc plan` prints, or add {{ loss.volume }} to herd_allow_data_change.
+      {% endfor %}
       {% set added = herd_survey.reports | selectattr('kind', '==', 'app') | selectattr('action', 'defined')
                      | selectattr('action', '==', 'add') | map(attribute='resource') | list %}
-      {% for former in herd_survey.reports if 'needed_volumes' in former and former.resource in added %}
+      {% set recorded = herd_survey.latest.get('app_data', []) | map(attribute='app') | list %}
+      {% for former in herd_survey.reports if 'needed_volumes' in former and former.resource in added | difference(recorded) %}
       {{ former.resource }} would run without the data of {{ former.needed_volumes | join(', ') }}, which is on {{ former.scheduler }}.
         Add the `previous` block that `herdc plan` prints, or add {{ former.needed_volumes | join(', ') }} to herd_allow_data_change.
       {% endfor %}

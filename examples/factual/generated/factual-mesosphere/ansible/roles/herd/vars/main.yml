@@ -10,6 +10,13 @@ herd_machines: "{{ groups.herd_hosts | reject('in', groups.herd_schedulers | def
 herd_unselected: "{{ herd_machines | difference(herd_selected) }}"
 herd_services: "{{ herd_cluster.resources | selectattr('kind', '==', 'service') | rejectattr('unpinned', 'defined') | list }}"
 herd_relocations: "{{ herd_cluster.resources | selectattr('kind', '==', 'previous') | list }}"
+# Where the apps keep their data, in the form that the deployment record has.
+herd_app_data: >-
+  {%- set found = [] -%}
+  {%- for entry in herd_cluster.resources | selectattr('kind', '==', 'app_data') -%}
+    {%- set _ = found.append({'app': entry.name, 'volume': entry.volume, 'site': entry.site, 'location': entry.location}) -%}
+  {%- endfor -%}
+  {{ found }}
 herd_data_options: "{{ [herd_allow_data_change] | flatten | map('regex_replace', '^', '--allow-data-change=') | list }}"
 # The hosts and the routes whose servers may be down.
 herd_excused: "{{ (herd_unselected + herd_cluster.resources | selectattr('kind', '==', 'idle_route') | map(attribute='name') | list) | join(',') }}"
