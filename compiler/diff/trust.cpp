@@ -44,10 +44,9 @@ constexpr std::array repository_paths = {
     ".github",    ".gitlab",         ".gitlab-ci.yml",         ".gitmodules",
     "CODEOWNERS", "docs/CODEOWNERS", ".pre-commit-config.yaml"};
 
-/// What a revision has at a path.
+/// What a revision has at a path. Its mode is left out, because not every checkout keeps that.
 struct File {
   FileKind kind = FileKind::missing;
-  bool is_executable = false;
   std::optional<std::string> text = "";  ///< std::nullopt if it cannot be read
 
   bool operator==(const File&) const = default;
@@ -58,9 +57,9 @@ File read_file(const FileSystem& files, const std::string& path) {
   if (status.kind == FileKind::missing || status.kind == FileKind::directory) return {};
   const bool is_link = status.kind == FileKind::symlink;
   const auto text = is_link ? files.read_link(path) : files.read(path, max_file_bytes);
-  if (!text) return {status.kind, false, std::nullopt};
-  if (is_link) return {status.kind, false, "a symbolic link to " + *text + "\n"};
-  return {status.kind, status.executable, *text};
+  if (!text) return {status.kind, std::nullopt};
+  if (is_link) return {status.kind, "a symbolic link to " + *text + "\n"};
+  return {status.kind, *text};
 }
 
 /// The files of both revisions that affect trust.
@@ -73,17 +72,16 @@ class TrustFiles {
     for (const auto* path : repository_paths) add_tree(files, join_path(top, path), shown_);
 
     // `Include`, `UserKnownHostsFile` and `ProxyCommand` can name files outside ci/.
-    auto settings = read_file(files, ssh_config).text.value_or("");
-    std::ranges::replace_if(
-        settings, [](char c) { return std::string_view("\n\r\t=\"'").find(c) != std::string_view::npos; },
-        ' ');
-    for (const auto& word : split(settings, " ")) add_named(files, word);
+    add_mentioned(files, read_file(files, ssh_config).text.value_or(""));
     if (side.compilation == nullptr) return;
     for (const auto& cluster : side.compilation->clusters) {
       for (const auto secret : model::all<model::SecretView>(cluster.model)) {
         const auto source = backend::source_of(secret);
         if (!source) continue;
-        for (const auto& word : source->command) add_named(files, word);
+        for (const auto& argument : source->command) {
+          add_named(files, argument);
+          add_mentioned(files, argument);
+        }
       }
     }
   }
@@ -114,6 +112,7 @@ class TrustFiles {
  private:
   /// Adds a file or the files of a directory to `paths`, and the targets of links to `named_`.
   void add_tree(const FileSystem& files, const std::string& path, Paths& paths) {
+    if (std::ranges::count(split(to_lower(path), "/"), ".git") > 0) return;
     const auto kind = files.status(path).kind;
     if (kind == FileKind::missing) return;
     if (kind == FileKind::directory) {
@@ -128,6 +127,13 @@ class TrustFiles {
     if (const auto target = files.read_link(path); target && !target->starts_with('/')) {
       add_tree(files, normalize_path(join_path(parent_path(path), *target)), named_);
     }
+  }
+
+  /// Adds the files that are words of a shell command or of a configuration.
+  void add_mentioned(const FileSystem& files, std::string text) {
+    constexpr std::string_view separators = "\n\r\t=\"';|&<>()`";
+    std::ranges::replace_if(text, [&](char c) { return separators.find(c) != std::string_view::npos; }, ' ');
+    for (const auto& word : split(text, " ")) add_named(files, word);
   }
 
   /// Adds `word` if it is the path of a file in the repository.

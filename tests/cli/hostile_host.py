@@ -317,7 +317,9 @@ class MoveSources(Hostile):
 
     def test_neither_a_report_nor_its_own_record_makes_a_host_the_source(self):
         self.deploy()
-        self.assertIn(self.REFUSAL, self.move(1))
+        refusal = self.move(1)
+        self.assertIn(self.REFUSAL, refusal)
+        self.assertNotIn("pass `--move", refusal)
         claim = [{"service": "db", "host": "ops1", "volumes": ["rows"]}]
         forge_record(self.state / "hosts/10.0.0.1/record", data=claim, placements=claim)
         self.assertIn(self.REFUSAL, self.move(1))
@@ -327,6 +329,10 @@ class MoveSources(Hostile):
         self.answer("probe")
         self.deploy("--only=site")
         self.assertIn(self.REFUSAL, self.move(1))
+
+    def test_no_host_has_a_record(self):
+        """As after the scripts have deployed the cluster, or if the only host is being retired."""
+        self.assertIn(self.COPY, self.move(0))
 
     def test_the_only_host_has_the_only_record(self):
         self.declare("ops1")

@@ -232,7 +232,7 @@ void guard_app_data(Draft& draft) {
   for (const auto& [service, by_host] : record.data) {
     if (has_source(service) || scope.cluster.find_service(service) != nullptr) continue;
     for (const auto& [host, volumes] : by_host) {
-      if (std::ranges::count(left, host, &model::DataLocation::host) > 0) continue;
+      if (volumes.empty() || std::ranges::count(left, host, &model::DataLocation::host) > 0) continue;
       for (const auto& now : scope.cluster.app_data) {
         if (record.app_data.contains(now) || (now.app != service && !volumes.contains(now.volume))) continue;
         guard(now.app, volumes.contains(now.volume) ? now.volume : *volumes.begin(), "on " + host);

@@ -181,6 +181,7 @@ class MoveFinder {
   /// its files into the volume of a service elsewhere.
   bool is_confirmed(const Departure& departure) const {
     if (departure.from == departure.to || departure.is_committed) return true;  // the new host agrees
+    if (draft_.record.serial == 0) return true;  // no host that stays has a record
     const auto& volume = departure.volume;
     const auto is_declared = [&](const model::Relocation& relocation) {
       return relocation.volume == volume.name && relocation.from.contains(departure.origin());
@@ -199,10 +200,12 @@ class MoveFinder {
     refuse(
         fmt::format("{0} reports that it has volume {1}, but the deployment record on the other hosts does "
                     "not show that\n"
-                    "If the data is really there, name it in a `previous` block of the volume. Otherwise "
-                    "find out why {0} has "
-                    "a container of {2}; see docs/how-to/break-in.md.",
+                    "That is expected if {2} was deployed with --limit, or while they were down. If the data "
+                    "is really there, "
+                    "name it in a `previous` block of the volume.\n"
+                    "Otherwise find out why {0} has a container of {2}; see docs/how-to/break-in.md.",
                     departure.from, departure.volume.name, departure.volume.old_service));
+    draft_.moved[departure.from].insert(departure.volume.name);  // so that no guard recommends `--move`
   }
 
   /// Adds another volume of one of the move's services. Returns false if there is none.
