@@ -205,7 +205,9 @@ class Keys(Project):
         old_keys = self.keys()
         self.assertIn("Git still has the old values", self.secret("rekey").out)
         self.assertLess(old_keys.items(), self.keys().items())
-        self.run_command("plan", "--exit-code")
+        plan = json.loads(self.run_command("plan", "--format=json").out)
+        self.assertEqual([change["subject"] for change in plan["changes_of_trust"]], ["the key of the secrets file"])
+        self.assertEqual(plan["clusters"][0]["steps"], [])
         self.secret("get", "token", code=2, XDG_CONFIG_HOME="/none", HERD_VAULT_KEY=old_keys.popitem()[1])
 
     def test_a_merge_across_a_change_of_the_key(self):

@@ -33,7 +33,7 @@ refute_in_runtime() {
     common/messages | echo "$run_again"                   | run this script again | repeat the command
     common/messages | service_option db --skip-test       | --skip-test           | --service-option db=--skip-test
     launcher/engine | describe_engine x X c; launch_option --force | --force      | --launch-option x=--force
-    container/containers | service=db; adopt_option                      | --adopt | --adopt=db
+    container/containers | service=db; adopt_option                    | --adopt | --adopt=db
     container/containers | adopts=('p/db db' 'p/www web'); adopt_option | --adopt | --adopt=db,web
 END
   each_row check_gate_advice <<'END'
@@ -45,7 +45,7 @@ END
 
 @test "no message recommends a script or one of its options to every caller" {
   local of_herdc='use --(allow-data-change|discard-changes)|--skip-(gate|route-check)='
-  local never_with_herdc='use --project'
+  local never_with_herdc='use --project|pass --addresses='
   refute_in_runtime 'script again|\b(use|pass) --[a-z]|\brun [^ ]*\.sh\b' \
     "advice |run_again=|$of_herdc|$never_with_herdc"
 }
