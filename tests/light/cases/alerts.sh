@@ -105,7 +105,8 @@ wait_for 120 "the alert" is_silenced
 sleep 45 # longer than a silence
 assert_messages 2
 send KILL
-on ops100 sh -c 'pgrep -f "deploy[.]sh --serve" | xargs -r kill -s KILL' # it would go on waiting
+# The session would go on waiting. Its forks may exit first, which pkill tolerates.
+on ops100 pkill --signal KILL --full 'deploy[.]sh --serve' || (($? == 1))
 wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): worker is degraded'
 assert_messages 3
 
