@@ -112,7 +112,7 @@ std::string help_of(CLI::App& command, bool is_short) {
   }
   const auto text = command.help("herdc");
   if (!hides_options) return text;
-  return fmt::format("{}\nRun `herdc {} --help` to see all options.\n", text, command.get_name());
+  return artifact::advice("{}\nRun `herdc {} --help` to see all options.\n", text, command.get_name());
 }
 
 int reject_arguments(const Command& command, Environment& environment) {

@@ -322,8 +322,9 @@ void compare_settings(const pipeline::Compilation& before, const pipeline::Compi
   }
   for (const auto& [name, texts] : values) {
     const auto& [old, now] = texts;
-    if (old != now)
+    if (old != now) {
       changes.push_back({name, verb_for(!old.empty(), !now.empty()), differing_lines(old, now)});
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 // Secrets of services, as files in /run/secrets and as environment variables.
-// See runtime/inputs/secrets.sh.
+// See runtime/service/secrets.sh.
 
 #include <fmt/format.h>
 

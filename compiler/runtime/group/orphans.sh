@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/report common/this_host container/containers container/options
-import container/settings docker/containers host/adoptions host/inventory host/timers network/names service/gate
-import service/removal
+import common/lists common/messages common/paths common/report common/this_host docker/containers
+import host/adoptions host/inventory host/timers
+import service/containers service/gate service/names service/options service/removal service/settings
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
 # that to one service, unless it is empty. DECLARED are the services of this host. Returns the worst status.

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
-import common/flush common/messages common/paths common/project common/this_host container/options docker/client
-import encryption/files encryption/stages group/orphans host/adoptions host/firewall host/holds host/inventory
-import host/lifetimes host/ownership host/records host/volume_files
+import common/messages common/paths common/project common/this_host docker/client group/orphans
+import host/adoptions host/firewall host/holds host/inventory host/lifetimes host/ownership host/records
+import host/volume_files encryption/files encryption/stages service/options common/flush
 
 retire_usage() {
   cat <<END

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import container/changes container/containers container/definition container/options container/settings
-import docker/containers docker/images host/inventory inputs/inputs job/definition job/guard job/results job/timer
-import network/isolation volumes/data_guards volumes/volumes
+import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
+import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
+import service/options service/settings service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 

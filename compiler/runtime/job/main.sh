@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
-import common/messages common/outcomes common/paths common/pins common/project common/report container/changes
-import container/definition container/image container/options container/settings docker/flush inputs/copies
-import inputs/inputs job/contents job/decision job/definition job/guard job/outcomes job/results job/run job/timer
-import network/isolation network/network service/begin service/exec service/incoming service/print service/reports
-import service/status volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
+import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/contents
+import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
+import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
+import service/settings service/status service/volumes
 
 job_usage() {
   cat <<END

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes common/waiting container/containers container/settings docker/containers
-import inputs/inputs job/decision job/results job/timer network/network network/unreferenced service/outcomes
-import volumes/contents volumes/data_guards
+import common/messages common/outcomes common/waiting docker/containers job/decision job/results job/timer
+import service/containers service/contents
+import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
 
 readonly max_run_hours=24
 

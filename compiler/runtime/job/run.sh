@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Running a job and waiting for it.
-import common/messages common/paths common/waiting container/containers container/definition container/lock
-import container/settings docker/client docker/containers host/inventory host/ownership host/removal inputs/secrets
-import job/contents job/definition job/results network/isolation service/create service/gate service/health
-import volumes/data_guards
+import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
+import host/removal job/contents job/definition job/results
+import service/containers service/create service/data_guards service/definition service/gate service/health
+import service/isolation service/lock service/secrets service/settings
 
 run_lock='' # the file descriptor of the lock that is held during a run
 

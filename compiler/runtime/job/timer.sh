@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The systemd timer of a scheduled job.
-import common/files common/lists common/messages common/paths common/project common/this_host container/changes
-import container/settings host/timers job/definition
+import common/files common/lists common/messages common/paths common/project common/this_host host/timers
+import job/definition service/changes service/settings
 
 # Exits unless this host can run the job's schedule.
 require_timers() {

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host container/adoptable container/containers container/definition
-import container/description container/image container/lock container/options container/settings container/stop
-import docker/client docker/containers host/facts host/inventory host/ownership inputs/damage inputs/inputs
-import service/blockers volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
+import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
+import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
+import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {

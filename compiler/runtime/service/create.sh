@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
-import common/messages common/paths common/project container/containers container/description container/image
-import container/options container/settings docker/client docker/containers docker/exec_check docker/receive
-import host/inventory host/records inputs/secrets network/isolation network/names network/network volumes/volumes
+import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
+import common/paths service/containers service/description service/image service/isolation service/names service/network
+import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {

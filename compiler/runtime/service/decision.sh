@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages container/adoptable container/changes container/completion container/containers
-import container/description container/limits container/options container/phase container/settings docker/containers
-import host/inventory inputs/inputs inputs/secrets network/isolation network/names network/network service/gate
-import service/health service/outcomes volumes/contents volumes/data_guards volumes/volumes
+import common/messages docker/containers host/inventory service/contents
+import service/adoptable service/changes service/completion service/containers service/data_guards service/description
+import service/gate service/health service/inputs service/isolation service/limits service/names service/network
+import service/options service/outcomes service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Running a command in the service's container, or in a temporary one like it.
-import common/messages common/this_host container/containers container/definition container/image container/options
-import container/settings inputs/secrets network/isolation network/network service/begin volumes/data_guards
-import volumes/volumes
+import common/messages common/this_host
+import service/begin service/containers service/data_guards service/definition service/image service/isolation
+import service/network
+import service/options service/secrets service/settings service/volumes
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
 execute() {

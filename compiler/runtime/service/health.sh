@@ -3,12 +3,12 @@
 #
 # There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
 # which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
-# has to keep running, or to complete; see container/completion.sh.
+# has to keep running, or to complete; see completion.sh.
 #
 # This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
-import common/messages common/this_host common/waiting container/completion container/containers container/definition
-import container/image container/options container/peers container/settings docker/answers docker/checks
-import docker/containers docker/images inputs/secrets service/create
+import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
+import service/completion service/containers service/create service/definition service/image service/options
+import service/peers service/secrets service/settings
 
 # These are in seconds. An image must not be able to delay a deployment for good.
 readonly max_image_start_period=1800

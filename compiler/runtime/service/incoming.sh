@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
-import common/lists common/messages common/report container/definition container/description container/image
-import container/options container/settings docker/client docker/images docker/volumes host/contents host/data
-import host/storage host/volume_states service/begin service/blockers service/decision service/surge
-import volumes/anonymous_volumes volumes/data_guards volumes/volumes
+import common/lists common/messages common/report docker/client docker/images docker/volumes
+import host/contents host/data host/storage host/volume_states
+import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
+import service/description service/image service/options service/settings service/surge service/volumes
 
 # Implements --receive: creates the volume at a path of the container, marks it as incoming, and reports its storage.
 # A restore begins with an empty volume, and a copy continues with what an earlier attempt has left.

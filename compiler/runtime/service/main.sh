@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host container/definition container/image
-import container/options container/settings container/stop docker/flush service/begin service/exec service/gate
-import service/incoming service/print service/removal service/status service/surge service/up
+import common/messages common/pins common/project common/this_host docker/flush
+import service/begin service/definition service/exec service/gate service/image service/incoming
+import service/options service/print service/removal service/settings service/status service/stop service/surge
+import service/up
 
 service_usage() {
   cat <<END

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/paths common/project common/report common/this_host container/containers
-import container/definition container/settings docker/answers network/names service/begin
+import common/messages common/paths common/project common/report common/this_host docker/answers
+import service/begin service/containers service/definition service/names service/settings
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
 

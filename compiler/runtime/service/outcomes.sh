@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/untrusted container/completion container/containers container/settings docker/answers
-import docker/checks docker/containers docker/volumes host/space inputs/secrets network/unreferenced volumes/contents
-import volumes/mounts volumes/volumes
+import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
+import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
+import service/completion service/volumes
 
 readonly max_check_message_bytes=500
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host container/definition container/settings docker/images host/isolation
-import host/ownership network/isolation network/network volumes/anonymous_volumes volumes/volumes
+import common/messages common/this_host docker/images host/isolation host/ownership
+import service/anonymous_volumes service/definition service/isolation service/network service/settings service/volumes
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
 print_command() {

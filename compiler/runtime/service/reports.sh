@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The report about a service or a job; see docs/reference/host-reports.md.
-import common/report container/changes container/containers container/image container/settings docker/containers
-import docker/images inputs/reload volumes/data_guards
+import common/report docker/containers docker/images
+import service/changes service/containers service/data_guards service/image service/reload service/settings
 
 missing_images=() # the references of the service's images that this host lacks
 

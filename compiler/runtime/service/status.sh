@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted container/adoptable container/changes
-import container/completion container/containers container/options container/phase container/settings container/stop
-import docker/containers host/inventory service/blockers service/decision service/gate service/health service/outcomes
-import service/recovery service/reports volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
+import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
+import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
+import service/reports service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {

@@ -7,10 +7,10 @@
 #
 # If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
 # while it runs, so the new version starts only once.
-import common/messages common/paths common/report common/this_host container/containers container/definition
-import container/description container/lock container/options container/phase container/settings docker/containers
-import docker/flush host/firewall host/inventory host/ownership host/removal inputs/copies network/names network/network
-import service/begin service/create service/decision service/health volumes/anonymous_volumes
+import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
+import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
+import service/copies service/create service/decision service/definition service/description service/health
+import service/lock service/names service/network service/options service/phase service/settings
 
 # The results of find_surge_flags.
 surge_flags=()

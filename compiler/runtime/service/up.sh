@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/report common/waiting container/containers container/definition
-import container/image container/limits container/options container/peers container/phase container/settings
-import container/stop docker/containers docker/flush host/adoptions host/removal host/timers inputs/copies inputs/inputs
-import inputs/reload network/names network/network service/begin service/create service/decision service/gate
-import service/health service/outcomes service/recovery service/reports service/rollback service/surge
-import volumes/anonymous_volumes volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/paths common/report common/waiting docker/containers docker/flush host/adoptions
+import host/removal host/timers service/contents
+import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
+import service/decision service/definition service/gate service/health service/image service/inputs service/limits
+import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
+import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
 
 up() {
   if has_gate; then

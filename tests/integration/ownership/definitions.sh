@@ -58,7 +58,7 @@ for label in current unnumbered; do
   compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never", "'$label'"|'
   # shellcheck disable=SC2016 # it is the text of the script
   if [[ $label != current ]]; then
-    sed -i 's/"--argument=$((i + 1))=/"/' "$sent/tree/runtime/container.sh" # as before version 1.0
+    sed -i 's/"--argument=$((i + 1))=/"/' "$sent/tree/runtime/service.sh" # as before version 1.0
   fi
   expect 0 "$core/db.sh"
   compile production 's|"sleep", "9999"|"false"|'

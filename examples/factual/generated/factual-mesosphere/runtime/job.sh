@@ -8,8 +8,8 @@
 add_runtime_file job/contents.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What the jobs that make and restore backups have to do with the contents of volumes; see host/contents.sh.
-import common/lists common/messages container/options container/settings docker/containers host/contents host/data
-import job/definition job/results volumes/contents volumes/volumes
+import common/lists common/messages docker/containers host/contents host/data
+import job/definition job/results service/contents service/options service/settings service/volumes
 
 unfilled_storage=() # the result of find_unfilled_volumes
 
@@ -105,9 +105,9 @@ END_OF_RUNTIME_FILE
 add_runtime_file job/decision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import container/changes container/containers container/definition container/options container/settings
-import docker/containers docker/images host/inventory inputs/inputs job/definition job/guard job/results job/timer
-import network/isolation volumes/data_guards volumes/volumes
+import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
+import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
+import service/options service/settings service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 
@@ -263,8 +263,8 @@ add_runtime_file job/definition.sh <<'END_OF_RUNTIME_FILE'
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
 #   interrupted   the ID of the last container that a shutdown has stopped
-import common/files common/messages common/paths container/definition container/description container/image
-import container/settings host/ownership inputs/inputs
+import common/files common/messages common/paths host/ownership
+import service/definition service/description service/image service/inputs service/settings
 
 # The settings that only the script of a job has.
 image_source=''   # identifies the source of the image; empty if it is unknown
@@ -323,7 +323,7 @@ add_runtime_file job/guard.sh <<'END_OF_RUNTIME_FILE'
 # refuse an empty volume that has backups, and to give the backups to the current copy of the data.
 #
 # Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
-import container/options container/settings
+import service/options service/settings
 
 is_guard() { ((${#guarded_volumes[@]} > 0)); }
 
@@ -350,11 +350,11 @@ END_OF_RUNTIME_FILE
 add_runtime_file job/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
-import common/messages common/outcomes common/paths common/pins common/project common/report container/changes
-import container/definition container/image container/options container/settings docker/flush inputs/copies
-import inputs/inputs job/contents job/decision job/definition job/guard job/outcomes job/results job/run job/timer
-import network/isolation network/network service/begin service/exec service/incoming service/print service/reports
-import service/status volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
+import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/contents
+import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
+import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
+import service/settings service/status service/volumes
 
 job_usage() {
   cat <<END
@@ -631,9 +631,9 @@ add_runtime_file job/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes common/waiting container/containers container/settings docker/containers
-import inputs/inputs job/decision job/results job/timer network/network network/unreferenced service/outcomes
-import volumes/contents volumes/data_guards
+import common/messages common/outcomes common/waiting docker/containers job/decision job/results job/timer
+import service/containers service/contents
+import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
 
 readonly max_run_hours=24
 
@@ -687,8 +687,8 @@ add_runtime_file job/results.sh <<'END_OF_RUNTIME_FILE'
 #
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
-import common/files common/waiting container/containers container/description container/settings docker/containers
-import docker/flush docker/restarts host/inventory job/definition
+import common/files common/waiting docker/containers host/inventory job/definition
+import service/containers service/description service/settings docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -842,10 +842,10 @@ END_OF_RUNTIME_FILE
 add_runtime_file job/run.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Running a job and waiting for it.
-import common/messages common/paths common/waiting container/containers container/definition container/lock
-import container/settings docker/client docker/containers host/inventory host/ownership host/removal inputs/secrets
-import job/contents job/definition job/results network/isolation service/create service/gate service/health
-import volumes/data_guards
+import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
+import host/removal job/contents job/definition job/results
+import service/containers service/create service/data_guards service/definition service/gate service/health
+import service/isolation service/lock service/secrets service/settings
 
 run_lock='' # the file descriptor of the lock that is held during a run
 
@@ -973,8 +973,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file job/timer.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The systemd timer of a scheduled job.
-import common/files common/lists common/messages common/paths common/project common/this_host container/changes
-import container/settings host/timers job/definition
+import common/files common/lists common/messages common/paths common/project common/this_host host/timers
+import job/definition service/changes service/settings
 
 # Exits unless this host can run the job's schedule.
 require_timers() {

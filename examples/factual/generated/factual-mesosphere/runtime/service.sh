@@ -4,14 +4,245 @@
 # The folder `service` of herdc's runtime, which import.sh loads. The line number in an error counts from
 # the start of its module.
 
+# ==== service/adoptable.sh ============================================================================================
+add_runtime_file service/adoptable.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Checking that adopting an unmanaged container loses nothing and can be rolled back.
+import common/lists common/messages docker/answers docker/containers docker/volumes host/data host/inventory
+import service/completion service/containers service/definition service/options service/phase service/settings
+
+may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
+
+# Exits if an adoption was requested, but there is nothing to adopt or it is not safe.
+require_adoptable() {
+  local id=${id_of[$service]-}
+  [[ -n ${options[adopt]} ]] || return 0
+  may_adopt=yes
+  if is_adoption_unfinished || exists "$service.prev"; then
+    return 0 # recovery.sh comes first
+  fi
+
+  require_same_project
+  if [[ ${options[adopt]} == any && (-z $id || -n ${service_of[$id]-}) ]]; then
+    may_adopt=''
+    return 0
+  fi
+  [[ -n $id ]] ||
+    die "$could_not_run" "there is no container $service to adopt; nothing was changed." \
+      "If it has another name, run \`docker rename NAME $(quoted "$service")\` first"
+  if is_managed "$id"; then
+    return 0
+  fi
+
+  inspect_role "$service"
+  [[ ${container[$id.auto_remove]} != true ]] ||
+    die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a" \
+      "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
+  require_same_mounts "$id"
+  require_whole_project
+  if ! seems_completed "$id"; then # its successor does the same work again
+    require_no_changed_files "$id"
+  fi
+}
+
+# require_same_mounts ID: exits if the service lacks a writable mount of the unmanaged container.
+require_same_mounts() {
+  local id=$1 number storage target ours
+  for number in ${container[$id.mounts]}; do
+    target=${container[$id.mount.$number.target]}
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    mount_source "$target"
+    ours=$REPLY
+    if is_same_storage "$storage" "$ours" || is_listed "$target" "${dropped_mounts[@]}"; then
+      continue
+    elif is_anonymous "$storage"; then
+      continue # anonymous_volumes.sh keeps it
+    elif [[ ${container[$id.mount.$number.type]} == volume ]]; then
+      # Its directory is no substitute: `docker volume prune` would delete a volume that is only bind-mounted.
+      die "$could_not_run" "container $service keeps $target in the Docker volume $storage; nothing was changed." \
+        "Mount a volume with \`external { driver = \"local\", name = \"$storage\" }\` there," \
+        "or copy the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
+    elif [[ -n $ours ]]; then
+      die "$could_not_run" "container $service mounts $target from $storage, but the service declares $ours;" \
+        "nothing was changed. Declare the existing path, or move the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
+    fi
+    die "$could_not_run" "container $service writes to $storage at $target, which the service does not mount;" \
+      "nothing was changed. Mount it, or use" \
+      "$(service_option "$service" "--drop-mount=$target")"
+  done
+}
+
+# Exits if a running container of the Compose project would be left behind, where it could no longer reach the others.
+require_whole_project() {
+  local project id
+  [[ ${adopts[0]-} == */* ]] || return 0
+  project=${adopts[0]%%/*}
+  for id in $(find_unmanaged "$project/"); do
+    if [[ -z ${predecessors[$id]-} ]] && is_running "$id"; then
+      die "$could_not_run" "container ${container[$id.name]} is part of the Compose project $project, but no service" \
+        "adopts it; nothing was changed. Add such a service, or stop the container"
+    fi
+  done
+}
+
+# Exits if the Compose project is not on the host, but one with the same services is. That was started under another
+# name, so its data is in other volumes than the service declares.
+require_same_project() {
+  local project other entry label=com.docker.compose.project
+  [[ ${adopts[0]-} == */* && ${#predecessors[@]} == 0 ]] && ! exists "$service" || return 0
+  project=${adopts[0]%%/*}
+  while read -r other; do
+    [[ $other != "$project" ]] || continue
+    for entry in "${adopts[@]% *}"; do
+      [[ -n $(find_unmanaged "$other/${entry#*/}") ]] || continue 2
+    done
+    die "$could_not_run" "$service adopts the Compose project $project, but this host has its services in the project" \
+      "$other; nothing was changed. Import it again with COMPOSE_PROJECT_NAME=$other," \
+      "or remove \`adopts\` if it is unrelated"
+  done < <(docker ps --all --filter "label=$label" --format "{{.Label \"$label\"}}" | sort -u)
+}
+
+# require_no_changed_files ID: exits if the container has changed files that the new one would lack.
+require_no_changed_files() {
+  local id=$1 name=${container[$1.name]} changed
+  if is_listed "$name" "${discarded_containers[@]}" || is_listed "$service" "${discarded_containers[@]}"; then
+    return 0
+  fi
+  changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
+    awk "${runtime_files['service/changed_files.awk']}" | sort) ||
+    die "$could_not_run" "cannot list the changed files of container $name"
+  [[ -z $changed ]] ||
+    die "$could_not_run" "container $name has changed files outside its mounts:" \
+      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $(quoted "$name")\`);" \
+      "nothing was changed. Put them in a volume or in the image, or use $(quoted "--discard-changes=$name")"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/anonymous_volumes.sh ====================================================================================
+add_runtime_file service/anonymous_volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Keeping the data that the source does not declare.
+#
+# Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
+# keeps those of its first container instead. They are recorded, because that container may be removed.
+import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
+import service/adoptable service/containers service/definition service/options service/phase service/settings
+
+# The results of find_anonymous_volumes, by the path in the container.
+declare -gA anonymous_volumes=() # the name of each volume that the next container receives
+declare -gA covered_volumes=()   # the directory of each volume that it does not receive, because it has a mount there
+
+# Sets the variables above. Exits if a volume has been deleted.
+find_anonymous_volumes() {
+  local role=$service target name
+  local -A names=() directories=()
+  anonymous_volumes=() covered_volumes=()
+  if exists "$service.prev"; then
+    role=$service.prev
+  elif ! exists "$service" && is_adoption_unfinished; then
+    role=$service.pre-herd
+  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $may_adopt ]] && ! is_adoption_unfinished; then
+    return 0 # `decide` refuses it
+  fi
+
+  read_volume_states
+  if exists "$role"; then
+    inspect_role "$role"
+    read_anonymous_mounts "$REPLY" names directories
+  else
+    read_anonymous_record names
+  fi
+  for target in "${!names[@]}"; do
+    name=${names[$target]}
+    if [[ -z ${directories[$target]-} ]] && inspect_volumes "$name"; then
+      directories[$target]=${docker_volume[$name.mountpoint]}
+    fi
+    sort_anonymous_volume "$target" "$name" "${directories[$target]-}"
+  done
+}
+
+# sort_anonymous_volume TARGET NAME DIRECTORY: DIRECTORY is empty if the volume no longer exists.
+sort_anonymous_volume() {
+  local target=$1 name=$2 directory=$3
+  if is_mount_point "$target"; then
+    if [[ -n $directory ]] && ! has_state "$name" old; then
+      covered_volumes[$target]=$directory
+    fi
+  elif [[ -n $directory ]]; then
+    anonymous_volumes[$target]=$name
+  elif ! is_given_up "$name"; then
+    die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
+      "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
+  fi
+}
+
+# read_anonymous_mounts ID NAMES DIRECTORIES: fills two associative arrays, by target, from an inspected container.
+read_anonymous_mounts() {
+  local id=$1 number target
+  local -n name_at=$2 directory_at=$3
+  for number in ${container[$id.mounts]}; do
+    is_anonymous "${container[$id.mount.$number.volume]}" || continue
+    target=${container[$id.mount.$number.target]}
+    name_at["$target"]=${container[$id.mount.$number.volume]}
+    directory_at["$target"]=${container[$id.mount.$number.source]}
+  done
+}
+
+# read_anonymous_record NAMES: fills an associative array, by target, from the record.
+read_anonymous_record() {
+  local -n recorded_at=$1
+  local file=${path_of[anonymous_volumes]/<service>/$service} name target
+  [[ -f $file ]] || return 0
+  while read -r name target; do
+    if ! is_anonymous "$name" || [[ -z $target ]]; then
+      continue
+    fi
+    recorded_at["$target"]=$name
+  done <"$file"
+}
+
+# anonymous_mount_flags VOLUMES FLAGS: appends to the array FLAGS a flag for each element of the associative array
+# VOLUMES. The target is a quoted field of CSV.
+anonymous_mount_flags() {
+  local -n volume_at=$1 mount_flags=$2
+  local target
+  for target in "${!volume_at[@]}"; do
+    mount_flags+=("--mount=type=volume,source=${volume_at[$target]},\"target=${target//\"/\"\"}\"")
+  done
+}
+
+# record_anonymous_volumes ID: records the volumes of the service's inspected container, once it is certain to stay.
+record_anonymous_volumes() {
+  local -A names=() directories=()
+  read_anonymous_mounts "$1" names directories
+  write_anonymous_record names
+}
+
+# write_anonymous_record NAMES: replaces the record with an associative array, by target.
+write_anonymous_record() {
+  local -n volume_names=$1
+  local target
+  local -a lines=()
+  for target in "${!volume_names[@]}"; do
+    # The image chooses the path. With a line break, it could add an entry for the volume of another service.
+    [[ $target != *$'\n'* ]] || continue
+    lines+=("${volume_names[$target]} $target")
+  done
+  update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/begin.sh ================================================================================================
 add_runtime_file service/begin.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/this_host container/adoptable container/containers container/definition
-import container/description container/image container/lock container/options container/settings container/stop
-import docker/client docker/containers host/facts host/inventory host/ownership inputs/damage inputs/inputs
-import service/blockers volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
+import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
+import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
+import service/contents service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -95,8 +326,8 @@ add_runtime_file service/blockers.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The other services of this deployment whose running containers have a port or a volume that this one is about to take.
 # `herdc deploy` updates or stops those first.
-import common/lists common/messages common/report container/containers container/description container/settings
-import docker/containers host/inventory host/storage volumes/volumes
+import common/lists common/messages common/report docker/containers host/inventory host/storage
+import service/containers service/description service/settings service/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {
@@ -199,13 +430,842 @@ require_released_volumes() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/changed_files.awk =======================================================================================
+add_runtime_file service/changed_files.awk <<'END_OF_RUNTIME_FILE'
+# Prints the files that matter among those that a container has changed. The input is the output of `docker diff`, and
+# "M PATH" for each path that Docker itself has created. Docker also lists the parents of each change.
+
+function is_temporary(path) {
+  return path ~ /^\/(tmp|run|var\/(tmp|run|lock|cache|log)|(usr\/)?sbin\/docker-init)(\/|$)/ ||
+    path ~ /\/(__pycache__|\.cache)(\/|$)|\.pid$/
+}
+
+NF {
+  path = substr($0, 3)
+  kinds[path] = kinds[path] $1
+  while (sub(/\/[^\/]*$/, "", path)) is_parent[path]
+}
+
+END {
+  for (path in kinds)
+    if (!(path in is_parent) && kinds[path] !~ /M/ && !is_temporary(path)) print path
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/changes.sh ==============================================================================================
+add_runtime_file service/changes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The list of differences between the host and the script, which explains an action to the user.
+import common/messages docker/flags
+
+changes=() # such as "memory: 256m -> 384m"
+
+forget_changes() { changes=(); }
+
+add_change() { changes+=("$*"); }
+
+# compare_setting NAME OLD NEW: adds a change if the values differ.
+compare_setting() {
+  if [[ $2 != "$3" ]]; then
+    add_change "$1: $2 -> $3"
+  fi
+}
+
+# log_action ACTION: logs an action with its reasons.
+log_action() {
+  local change
+  log "$1"
+  for change in "${changes[@]}"; do
+    print_line "  $change"
+  done
+}
+
+# compare_descriptions OLD NEW: adds each setting that differs between two descriptions; see description.sh.
+compare_descriptions() {
+  local old_text=$1 new_text=$2 count=${#changes[@]}
+  [[ $old_text != "$new_text" ]] || return 0
+  if [[ -z $old_text ]]; then # it was too long for a label
+    add_change "definition changed"
+    return 0
+  fi
+
+  compare_images "$old_text" "$new_text"
+  to_source_terms "$old_text"
+  old_text=$REPLY
+  to_source_terms "$new_text"
+  new_text=$REPLY
+  compare_settings "$old_text" "$new_text"
+  if ((${#changes[@]} == count)) && [[ $old_text != "$new_text" ]]; then
+    add_change "the order or the number of the options changed"
+  fi
+}
+
+# compare_images OLD NEW: adds a change if two descriptions have different image IDs, which alone decide what runs. It
+# shows the references instead if they differ, unless herdc has generated the tag.
+compare_images() {
+  local pattern=$'^--image=([^\n]*)\n--image-id=([^\n]*)' old_reference old_id
+  [[ $1 =~ $pattern ]] || return 0
+  old_reference=${BASH_REMATCH[1]} old_id=${BASH_REMATCH[2]}
+  [[ $2 =~ $pattern ]] || return 0
+  local reference=${BASH_REMATCH[1]} id=${BASH_REMATCH[2]}
+
+  if [[ $id == "$old_id" ]]; then
+    return 0
+  elif [[ $reference != "$old_reference" && (-z $id || ! $reference =~ :[0-9a-f]{32}$) ]]; then
+    add_change "image: $old_reference -> $reference"
+  else
+    add_change "image: $old_id -> ${id:-$reference}"
+  fi
+}
+
+# to_source_terms DESCRIPTION: returns it in REPLY, with the fields of the source in place of herdc's own labels. It
+# leaves out the image, and the flags that only accompany another one. backend/docker/state.cpp does the same.
+to_source_terms() {
+  local line result='' protocol port timeout start_period retries name path
+  while IFS= read -r line; do
+    case $line in
+      --image=* | --image-id=*) ;;
+      --memory-swap=*)
+        if [[ $'\n'$1$'\n' != *$'\n'--memory=${line#*=}$'\n'* ]]; then
+          result+=$line$'\n'
+        fi
+        ;;
+      --no-healthcheck=*)
+        if [[ $1 != *--label=org.herdc.check=* ]]; then
+          result+=$line$'\n'
+        fi
+        ;;
+      --label=org.herdc.check=*)
+        line=${line#*check=}
+        read -r protocol port timeout start_period retries name path <<<"${line//\\ / }"
+        printf -v line -- '--health.%s\n' "protocol=$protocol" "port=$port" "timeout=${timeout}ms" \
+          "start_period=${start_period}s" "retries=$retries" "host=$name" "path=$path"
+        result+=$line
+        ;;
+      --label=org.herdc.link.*) result+=--address\ of\ ${line#*.link.}$'\n' ;;
+      --label=org.herdc.*) result+=--${line#*.herdc.}$'\n' ;;
+      *) result+=$line$'\n' ;;
+    esac
+  done <<<"$1"
+  REPLY=${result%$'\n'}
+}
+
+# compare_settings OLD NEW: adds each setting that differs between two results of to_source_terms.
+compare_settings() {
+  local old_text=$1 new_text=$2 line key value
+  local -A old=() new=()
+  while IFS= read -r line; do
+    [[ -n $line ]] || continue
+    split_setting "$line"
+    old[${REPLY%%$'\n'*}]=${REPLY#*$'\n'}
+  done <<<"$old_text"
+  while IFS= read -r line; do
+    [[ -n $line ]] || continue
+    split_setting "$line"
+    key=${REPLY%%$'\n'*} value=${REPLY#*$'\n'}
+    new[$key]=$value
+    if [[ -z ${old[$key]+known} || ${old[$key]} != "$value" ]]; then
+      add_change "$key: ${old[$key]-none} -> $value"
+    fi
+  done <<<"$new_text"
+  for key in "${!old[@]}"; do
+    if [[ -z ${new[$key]+known} ]]; then
+      add_change "$key: ${old[$key]} -> none"
+    fi
+  done
+}
+
+# split_setting LINE: returns two lines in REPLY: the key by which a line of a description is compared, and its value.
+split_setting() {
+  local line=$1 name value
+  if [[ $line == "$'"* ]]; then # `printf %q` quotes a word with non-printable bytes like this
+    line=${line:2:-1}
+  fi
+  name=${line%%=*} value=${line#*=}
+  name=${name#--}
+
+  if [[ $line != --?*=* ]]; then
+    REPLY=$line$'\n'set
+  elif [[ $name == secret-env && $value == =* ]]; then
+    REPLY="secret ${value#=}"$'\n''in a string'
+  elif [[ $name == secret-env ]]; then
+    REPLY="env ${value%%=*}"$'\n'"secret ${value#*=}"
+  elif [[ $name == argument || ${flag_kind[$name]-} == named ]]; then
+    REPLY="$name ${value%%=*}"$'\n'${value#*=}
+  elif [[ ${flag_kind[$name]-} == list ]]; then
+    REPLY=$name=$value$'\n'set
+  else
+    REPLY=$name$'\n'$value
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/completion.sh ===========================================================================================
+add_runtime_file service/completion.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Services that run once, such as one that initializes a volume. They declare `completes`.
+import common/files common/paths docker/containers docker/restarts
+import service/containers service/phase service/settings service/stop
+
+may_complete() { [[ -n $completes ]]; }
+
+# has_completed ID: tests whether an inspected container of such a service has done its work.
+has_completed() {
+  local id=$1
+  seems_completed "$id" || return 1
+  is_completion_recorded "$id" || ! may_have_been_shut_down "$id"
+}
+
+# seems_completed ID: does the same, but trusts an exit from before the last start of dockerd.
+seems_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
+
+# is_completion_recorded ID
+is_completion_recorded() { has_contents "${path_of[completed]/<service>/$service}" "$1 ${container[$1.finished]}"; }
+
+# record_completion ID: keeps a container that has completed from running again after a restart of dockerd. Without the
+# record it merely runs once more, so a failure is ignored.
+record_completion() {
+  local id=$1
+  if [[ -O ${path_of[records]} ]] && ! is_completion_recorded "$id"; then
+    write_durably "${path_of[completed]/<service>/$service}" 0644 "$id ${container[$id.finished]}" || true
+  fi
+}
+
+# Tests for an unfinished adoption of a container that was running, so that its successor must keep running too.
+is_adopting_running_container() { grep -qs ' running$' "${path_of[adopted]}/$service"; }
+
+# Tests whether the container that is being replaced has completed, so that its successor is expected to.
+has_previous_completed() {
+  local role=$service.prev
+  if is_adoption_unfinished; then
+    role=$service.pre-herd
+  fi
+  may_complete && exists "$role" && inspect_role "$role" && has_finished "$REPLY"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/containers.sh ===========================================================================================
+add_runtime_file service/containers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The containers of this service. Their names tell their roles:
+#
+#   SERVICE            the one that serves
+#   SERVICE.next       a new one that has not started yet
+#   SERVICE.prev       the previous one, until its replacement is healthy
+#   SERVICE.failed     a new one that was rolled back, kept for debugging
+#   SERVICE.surge      see surge.sh
+#   SERVICE.pre-herd   the unmanaged one that the service has adopted
+#
+# A container is "managed" if the host's records assign it to this service. Others are changed only by an adoption.
+import common/messages common/project common/waiting docker/containers docker/networks host/inventory
+import service/phase service/settings
+
+declare -gA id_of=()        # by role, which is one of the names above
+renamed=''                  # the present name of the container in the role SERVICE, if it has another one
+declare -gA predecessors=() # before an adoption: the entry of `adopts` that selects each container, by ID
+
+exists() { [[ -n ${id_of[$1]-} ]]; }
+
+is_managed() { [[ ${service_of[$1]-} == "$service" ]]; }
+
+# Asks Docker for its containers, and sets the variables above.
+read_service_containers() {
+  require_inventory
+  find_service_containers
+}
+
+# Sets the variables above from the table of containers.
+find_service_containers() {
+  local id name stray=''
+  id_of=() renamed='' predecessors=()
+  for id in "${container_ids[@]}"; do
+    name=${container[$id.name]}
+    case $name in
+      "$service" | "$service".next | "$service".prev | "$service".pre-herd) id_of[$name]=$id ;;
+      *)
+        if is_managed "$id" && [[ $name == "$service".* ]]; then
+          id_of[$name]=$id
+        elif is_managed "$id"; then
+          stray=$id # someone has renamed it
+        fi
+        ;;
+    esac
+  done
+
+  if [[ -n $stray ]] && ! exists "$service" && ! exists "$service.prev"; then
+    id_of[$service]=$stray
+    renamed=${container[$stray.name]}
+  else
+    find_predecessors
+  fi
+}
+
+# For a dry run: gives the role SERVICE to the container that recovery.sh would restore.
+assume_recovered() {
+  if exists "$service"; then
+    return 0
+  elif exists "$service.prev"; then
+    id_of[$service]=${id_of[$service.prev]}
+  elif is_adoption_unfinished; then
+    id_of[$service]=${id_of["$service.pre-herd"]-}
+  fi
+}
+
+# Gives the container in the role SERVICE that name.
+restore_name() {
+  if [[ -n $renamed ]]; then
+    rename_container "$renamed" "$service" || die "$failed" "failed to rename $renamed"
+  fi
+}
+
+# inspect_role ROLE: makes sure that the table has the details of a container, and returns its ID in REPLY.
+inspect_role() {
+  local id=${id_of[$1]}
+  inspect_containers "$id" || die "$could_not_run" "cannot inspect container $1"
+  learn_networks_of "$id"
+  REPLY=$id
+}
+
+# require_managed ROLE: like inspect_role, but exits if the container is not managed.
+require_managed() {
+  inspect_role "$1"
+  is_managed "$REPLY" ||
+    die "$could_not_run" "container ${renamed:-$1} is not managed by service $service of cluster $cluster;" \
+      "rename or remove it, or use $(adopt_option)"
+}
+
+# --- States ---
+
+is_running() { [[ ${container[$1.state]} == running ]]; }
+
+# is_crashing ID: tests whether Docker has restarted an inspected container at least three times, the last within five
+# minutes.
+is_crashing() {
+  ((${container[$1.restarts]} >= 3)) || return 1
+  seconds_since "${container[$1.started]}"
+  ((REPLY < 300))
+}
+
+# describe_state ID [HEALTH]: prints the state of an inspected container, with its health or its exit reason.
+describe_state() {
+  local id=$1 state=${container[$1.state]}
+  case $state in
+    running) printf 'running, health %s' "${2:-${container[$id.health]}}" ;;
+    exited | dead | restarting) printf '%s, %s' "$state" "${container[$id.exit_reason]}" ;;
+    *) printf '%s' "$state" ;;
+  esac
+}
+
+# --- Containers to adopt ---
+
+# Prints the option that adopts the container of this service, together with the rest of its Compose project.
+adopt_option() {
+  local IFS=,
+  local -a services=("${adopts[@]##* }")
+  advice --adopt "--adopt=${services[*]:-$service}"
+}
+
+# find_unmanaged NAME|PROJECT/[SERVICE]: prints the IDs of those containers that no deployment owns.
+find_unmanaged() {
+  local selector=$1 id
+  local -a filters=(--filter "name=^/?${selector//./\\.}\$")
+  if [[ $selector == */* ]]; then
+    filters=(--filter "label=com.docker.compose.project=${selector%/*}" --filter label=com.docker.compose.oneoff=False)
+    if [[ $selector != */ ]]; then
+      filters+=(--filter "label=com.docker.compose.service=${selector#*/}")
+    fi
+  fi
+  while read -r id; do
+    if [[ -n ${container[$id.name]-} && -z ${owner_of[$id]-} ]]; then
+      echo "$id"
+    fi
+  done < <(docker ps --all --quiet --no-trunc "${filters[@]}")
+}
+
+# If the service has no container of its own yet, sets `predecessors` and gives the role SERVICE to the one in `adopts`.
+find_predecessors() {
+  local entry id own=''
+  ((${#adopts[@]} > 0)) && ! exists "$service.prev" && ! exists "$service.pre-herd" || return 0
+  if exists "$service" && [[ -n ${service_of[${id_of[$service]}]-} ]]; then
+    return 0
+  fi
+
+  for entry in "${adopts[@]}"; do
+    for id in $(find_unmanaged "${entry% *}"); do
+      predecessors[$id]=$entry
+      [[ $entry == "${adopts[0]}" ]] || continue
+      [[ -z $own ]] ||
+        die "$could_not_run" "${entry% *} has several containers; nothing was changed." \
+          "Scale it to one before the adoption"
+      own=$id
+    done
+  done
+  [[ -n $own && ${id_of[$service]-} != "$own" ]] || return 0
+
+  if exists "$service"; then
+    die "$could_not_run" "$service adopts ${container[$own.name]}, but another container is named $service;" \
+      "nothing was changed. Rename or remove that one"
+  fi
+  id_of[$service]=$own
+  renamed=${container[$own.name]}
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/contents.sh =============================================================================================
+add_runtime_file service/contents.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
+import common/lists common/messages common/outcomes common/paths common/report common/this_host
+import docker/containers host/contents host/data
+import service/changes service/containers service/options service/settings service/volumes
+
+# is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
+# leaves that to a service that writes to it.
+is_recorded_volume() {
+  local i=$1
+  [[ ${volume[$i.name]} != - && -n ${volume[$i.is_writable]} && ${volume[$i.type]} =~ ^(directory|named)$ ]] || return 1
+  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+}
+
+# record_volume INDEX: updates the record of a volume, and sets `contents`.
+record_volume() {
+  local i=$1 kind=single
+  if [[ -n ${volume[$i.is_transient]} ]]; then
+    kind=transient
+  elif [[ -n ${volume[$i.is_replicated]} ]] && ((${#hosts[@]} > 1)); then
+    kind=replicated
+  fi
+  record_contents "${volume_storage[i]}" "${volume[$i.name]}" "$kind"
+}
+
+# Updates the records of all volumes.
+record_volume_contents() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_recorded_volume "$i"; then
+      record_volume "$i"
+    fi
+  done
+}
+
+# is_emptied_volume INDEX: tests whether a volume that is not transient was emptied. Changes nothing.
+is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volume_storage[$1]}"; }
+
+# Reports the check `data` for each volume that the service has written to, and updates its record.
+check_volume_contents() {
+  local i message
+  [[ -O ${path_of[records]} ]] || return 0 # only root can read the volumes and their records
+  for i in "${!volume_storage[@]}"; do
+    { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
+    record_volume "$i"
+    message=''
+    if [[ ${contents[state]} == emptied ]]; then
+      message=$(describe_loss "${volume[$i.name]}" "${volume_storage[i]}")
+    fi
+    report_check "$service" data "${volume_storage[i]}" "$message"
+  done
+}
+
+# describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
+describe_loss() {
+  local name=$1 storage=$2
+  echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
+    "\`herdc deploy --restore $(quoted "$name")\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')$(quoted "--init-volume=$host:$name")\`." \
+    "For a cache or a spool, set \`transient = true\`"
+}
+
+# has_lost_every_file INDEX
+has_lost_every_file() { is_recorded_volume "$1" && ! has_files "${volume_storage[$1]}" && is_emptied_volume "$1"; }
+
+# Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
+require_filled_volumes() {
+  local id=${container_named[$service]-} i storage
+  [[ -z $job ]] || return 0
+  if [[ -n $id ]] && is_running "$id"; then
+    return 0
+  fi
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    if has_lost_every_file "$i" && ! is_given_up "$storage"; then
+      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
+        "\`herdc deploy --restore $(quoted "${volume[$i.name]}")\`, or use $(init_option "$storage")" \
+        "to start $service with an empty volume"
+    fi
+  done
+}
+
+# --- Accepting a loss ---
+
+# is_accepted_loss INDEX: tests whether --init-volume names a volume that was emptied.
+is_accepted_loss() { is_recorded_volume "$1" && is_given_up "${volume_storage[$1]}" && is_emptied_volume "$1"; }
+
+# Adds the losses that accept_losses would accept to `changes`.
+find_accepted_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      add_change "the loss of the files of volume ${volume[$i.name]} is accepted"
+    fi
+  done
+}
+
+# Starts a new record for each emptied volume that --init-volume names.
+accept_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      restart_record "${volume_storage[i]}"
+      log "accepted the loss of the files of volume ${volume[$i.name]}"
+    fi
+  done
+}
+
+# --- Restoring ---
+
+# Adds the emptied volumes of --restoring to the report. A restore may replace their new files.
+report_emptied_volumes() {
+  local i
+  local -a names=()
+  for i in "${!volume_storage[@]}"; do
+    if is_listed "${volume_storage[i]}" "${restored_storage[@]}" && is_recorded_volume "$i" &&
+      is_emptied_volume "$i"; then
+      names+=("${volume[$i.name]}")
+    fi
+  done
+  report_list emptied "${names[@]}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/copies.sh ===============================================================================================
+add_runtime_file service/copies.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The copies of the inputs that containers mount, in /var/lib/herd/KIND/SERVICE.
+#
+# The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
+# contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
+# reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
+import common/flush common/messages common/paths docker/answers
+import service/damage service/definition service/image service/inputs service/isolation service/secrets service/settings
+
+# Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
+used_kinds() {
+  if ((${#config_files[@]} > 0)); then
+    echo config
+  fi
+  if ((${#config_files[@]} + ${#secret_names[@]} > 0)); then
+    echo secrets
+  fi
+  if ((${#secret_env[@]} > 0)); then
+    echo env-secrets
+  fi
+}
+
+# remove_copies SUFFIX: deletes the copies of all kinds with a suffix such as .next.
+remove_copies() {
+  local kind
+  local -a directories=()
+  for kind in "${all_kinds[@]}"; do
+    if [[ -e ${path_of[$kind]/<service>/$service}$1 ]]; then
+      directories+=("${path_of[$kind]/<service>/${service:?}}$1")
+    fi
+  done
+  if ((${#directories[@]} > 0)); then
+    rm -rf -- "${directories[@]}"
+  fi
+}
+
+# --- Staging ---
+
+# Writes the new copies to SERVICE.next, and exits if they are invalid.
+stage_inputs() {
+  local kind i uid=''
+  has_inputs || return 0
+  for kind in $(used_kinds); do
+    rm -rf -- "${path_of[$kind]/<service>/$service}.next"
+    make_state_directory "$kind"
+    install -d -m 0755 -- "${path_of[$kind]/<service>/$service}"{,.next} # any user in the container can list it
+  done
+
+  for i in "${!input_sources[@]}"; do
+    if is_private_input "$i" && [[ -z $uid ]]; then
+      uid=$(container_uid) || exit "$could_not_run"
+    fi
+    stage_input "$i" "$uid"
+  done
+  stage_mount_points
+  validate_inputs
+  reserve_mounts
+  flush_staged_inputs
+}
+
+# Writes the staged files and their digests to the disk. They are installed as hard links, so a power failure cannot
+# leave an installed copy empty.
+flush_staged_inputs() {
+  local kind
+  local -a paths=()
+  for kind in $(used_kinds); do
+    paths+=("${path_of[$kind]/<service>/$service}.next")
+  done
+  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to ${path_of[state]%/*}"
+  staged_digests_file
+  flush_trees "${paths[@]}" "$REPLY"
+}
+
+# is_private_input INDEX: tests whether only the container's user may read an input. A secret from a file of the host
+# stays readable by every user in the container, for images that drop privileges before they read it, unless it has an
+# `owner` or a `mode`.
+is_private_input() {
+  is_template "$1" || { [[ ${input_kinds[$1]} == secrets ]] && [[ -n ${input_is_delivered[$1]}${input_access[$1]} ]]; }
+}
+
+# stage_input INDEX UID: UID is that of the container's user.
+stage_input() {
+  local index=$1 uid=$2 kind=${input_kinds[$1]} source=${input_sources[$1]} owner mode
+  local copy=${path_of[$kind]/<service>/$service}.next/${input_names[index]}
+  if [[ $kind == env-secrets ]]; then
+    install -m 0400 -- "$source" "$copy"
+  elif is_template "$index"; then
+    install -D -m 0600 -- /dev/null "$copy"
+    print_filled_file "$source" strict >"$copy"
+    chmod 0400 -- "$copy"
+    chown -- "+$uid" "$copy"
+  elif is_private_input "$index"; then
+    IFS=/ read -r owner mode <<<"${input_access[index]}"
+    install -D -m "${mode:-0400}" -- "$source" "$copy"
+    chown -- "+${owner:-$uid}" "$copy"
+  elif [[ $source == */ ]]; then
+    install -d -m 0755 -- "$copy"
+    (umask 022 && cp -r --no-preserve=mode -- "${source}." "$copy")
+  elif [[ $kind == config && -x $source ]]; then
+    install -D -m 0555 -- "$source" "$copy"
+  else
+    install -D -m 0444 -- "$source" "$copy"
+  fi
+}
+
+# Creates the mount points of the volumes inside a configuration directory, which is read-only for Docker.
+stage_mount_points() {
+  local flag
+  ((${#config_files[@]} > 0)) || return 0
+  for flag in "${flags[@]}"; do
+    if [[ $flag =~ ^--mount=.*source=([^,]*),target=([^,]*) ]]; then
+      stage_mount_point "${BASH_REMATCH[2]}" "${BASH_REMATCH[1]}"
+    elif [[ $flag =~ ^--tmpfs=([^:]*) ]]; then
+      stage_mount_point "${BASH_REMATCH[1]}" ''
+    fi
+  done
+}
+
+# stage_mount_point TARGET SOURCE
+stage_mount_point() {
+  local target=$1 source=$2 mount
+  local point=${path_of[config]/<service>/$service}.next${target#"$config_directory"}
+  for mount in "${config_mounts[@]}"; do
+    [[ $target == "$config_directory$mount"/* && ! -e $point ]] || continue
+    if [[ -f $source ]]; then
+      install -D -m 0444 -- /dev/null "$point"
+    else
+      install -d -m 0755 -- "$point"
+    fi
+  done
+}
+
+# Creates empty sources for new mounts. Docker requires them when it creates a container, which happens before the
+# files are installed.
+reserve_mounts() {
+  local mount copies=${path_of[config]/<service>/$service}
+  ((${#config_files[@]} > 0)) || return 0
+  for mount in "${config_mounts[@]}"; do
+    if [[ -e $copies$mount ]]; then
+      continue
+    elif [[ -d $copies.next$mount ]]; then
+      install -d -m 0755 -- "$copies$mount"
+    else
+      install -D -m 0444 -- /dev/null "$copies$mount"
+    fi
+  done
+}
+
+# Runs the validation command on the staged files, in a temporary container of the service's image.
+validate_inputs() {
+  local output mount staged=${path_of[config]/<service>/$service}.next
+  local -a words=(--rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
+  ((${#config_validate[@]} > 0)) || return 0
+  words+=("${host_entries[@]/#/--add-host=}") # programs such as nginx resolve names while validating
+  helper_flags words
+  words+=(${flag_value[user]:+"--user=${flag_value[user]}"})
+  for mount in "${config_mounts[@]}"; do
+    words+=("--mount=type=bind,source=$staged$mount,target=$config_directory$mount,readonly")
+  done
+  words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$service}.next,target=/run/secrets,readonly")
+  words+=("--entrypoint=${config_validate[0]}" "$image_to_run" "${config_validate[@]:1}")
+
+  if ! output=$(container_message "$command_seconds" run "${words[@]}"); then
+    log_error "the new configuration is invalid:"
+    printf '%s\n' "$output" | hide_secrets | tail -n 30 | log_quoted
+    remove_copies .next
+    die "$failed" "nothing was changed"
+  fi
+}
+
+# keeps_mounted_files: tests whether the staged files that containers mount equal the installed ones, in their contents,
+# types, owners and modes.
+keeps_mounted_files() {
+  local kind copies listing unpaired
+  has_inputs || return 0
+  for kind in config secrets; do
+    copies=${path_of[$kind]/<service>/$service}
+    [[ -d $copies.next ]] || continue
+    listing=$(find "$copies" "$copies.next" -printf '%y %U %G %m %P\n') || return 1
+    unpaired=$(sort <<<"$listing" | uniq --unique) || return 1
+    [[ -z $unpaired ]] && diff --recursive --brief -- "$copies" "$copies.next" &>/dev/null || return 1
+  done
+}
+
+# Makes install_inputs leave those files alone, which a running container may have open.
+unstage_mounted_files() {
+  if has_inputs; then
+    rm -rf -- "${path_of[config]/<service>/$service}.next" "${path_of[secrets]/<service>/$service}.next"
+  fi
+}
+
+# --- Installing, committing and restoring ---
+
+# Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
+install_inputs() {
+  local kind copies
+  has_inputs || return 0
+  for kind in $(used_kinds); do
+    copies=${path_of[$kind]/<service>/$service}
+    [[ -d $copies.next ]] || continue # see unstage_mounted_files
+    if [[ ! -d $copies.prev ]]; then
+      rm -rf -- "$copies.aside"
+      cp -a -- "$copies" "$copies.aside"
+      flush_trees "$copies.aside"
+      mv -T -- "$copies.aside" "$copies.prev"
+    fi
+    sync_files "$copies.next" "$copies"
+    rm -rf -- "$copies.next"
+  done
+}
+
+# Keeps the installed files for good. Deletes the backup, and the copies that the service no longer uses.
+commit_inputs() {
+  local kind used
+  has_inputs || [[ -e ${path_of[state]/<service>/$service} ]] || return 0
+  { record_inputs && staged_digests_file && rm -f -- "$REPLY"; } ||
+    log_error "cannot write to ${path_of[state]%/*}: the next run will treat these files as changed"
+  remove_copies .prev
+
+  used=$(used_kinds)
+  for kind in "${all_kinds[@]}"; do
+    if [[ $'\n'$used$'\n' != *$'\n'$kind$'\n'* ]]; then
+      rm -rf -- "${path_of[$kind]/<service>/${service:?}}"
+    fi
+  done
+  if ! has_inputs; then
+    rm -f -- "${path_of[state]/<service>/$service}"
+  fi
+}
+
+# Brings back the previous files, if new ones have been installed but not committed. If that fails, logs an error and
+# keeps the backup, from which the next rollback starts again.
+restore_inputs() {
+  local kind copies status=0
+  has_previous_copies || return 0
+  log_error "restoring the previous files"
+  remove_copies .next || log_error "cannot remove the staged files of $service"
+  for kind in "${all_kinds[@]}"; do
+    copies=${path_of[$kind]/<service>/$service}
+    [[ -d $copies.prev ]] || continue
+    if sync_files "$copies.prev" "$copies"; then
+      remove_backup "$copies" || log_error "cannot remove the backup of $copies"
+    else
+      log_error "cannot restore $copies (see the error above); the previous files are in $copies.prev"
+      status=1
+    fi
+  done
+  return "$status"
+}
+
+# remove_backup COPIES: renames it first, because a later rollback would take a part of the files for the whole.
+remove_backup() { rm -rf -- "$1.aside" && mv -T -- "$1.prev" "$1.aside" && rm -rf -- "$1.aside"; }
+
+# --- Changing a mounted directory ---
+
+# sync_files FROM TO: links each file below FROM into TO, and deletes all other files there. Existing directories are
+# kept, because they may be mounted.
+sync_files() (
+  local from=$1 to=$2 file copy
+  shopt -s dotglob nullglob # include dotfiles, and temporary files of an interrupted copy
+  for file in "$from"/*; do
+    copy=$to/${file##*/}
+    if [[ ! -d $file ]]; then
+      sync_file "$file" "$copy" || return 1
+    elif is_unit "$copy"; then
+      sync_unit "$file" "$copy" || return 1
+    else
+      if [[ ! -d $copy ]]; then
+        rm -f -- "$copy" && install -d -m 0755 -- "$copy" || return 1
+      fi
+      sync_files "$file" "$copy" || return 1
+    fi
+  done
+
+  for file in "$to"/*; do
+    if [[ ! -e $from/${file##*/} ]]; then
+      rm -rf -- "$file" || return 1
+    fi
+  done
+)
+
+# is_unit COPY: tests whether `config_files` lists this directory.
+is_unit() {
+  local entry
+  for entry in "${config_files[@]}"; do
+    if [[ $entry == */ && $1/ == "${path_of[config]/<service>/$service}/${entry#*/}" ]]; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# sync_unit FROM TO: replaces a directory as a whole. sync_files deletes the previous one.
+sync_unit() {
+  local from=$1 to=$2 temporary=${2%/*}/.${2##*/}
+  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -al -- "$from" "$temporary.herd-new" || return 1
+  if [[ -e $to ]]; then
+    mv -T -- "$to" "$temporary.herd-old" || return 1
+  fi
+  mv -T -- "$temporary.herd-new" "$to"
+}
+
+# sync_file FROM TO: replaces a file atomically. A file that is mounted by itself is overwritten instead, because the
+# running container would keep the old one.
+sync_file() {
+  local from=$1 to=$2 mount temporary=${2%/*}/.${2##*/}.herd-new
+  if [[ -d $to ]]; then
+    rm -rf -- "$to" || return 1
+  fi
+  for mount in "${config_mounts[@]}"; do
+    [[ -n $mount && $to == "${path_of[config]/<service>/$service}$mount" && -f $to ]] || continue
+    cmp --silent -- "$from" "$to" || cp -- "$from" "$to" || return 1
+    chown --reference="$from" -- "$to" && chmod --reference="$from" -- "$to" || return 1
+    return 0
+  done
+  [[ ! $from -ef $to ]] || return 0 # an interrupted run has linked it
+  ln -f -- "$from" "$temporary" && mv -T -- "$temporary" "$to"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/create.sh ===============================================================================================
 add_runtime_file service/create.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
-import common/messages common/paths common/project container/containers container/description container/image
-import container/options container/settings docker/client docker/containers docker/exec_check docker/receive
-import host/inventory host/records inputs/secrets network/isolation network/names network/network volumes/volumes
+import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
+import common/paths service/containers service/description service/image service/isolation service/names service/network
+import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {
@@ -341,14 +1401,431 @@ release_stale_port() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/damage.sh ===============================================================================================
+add_runtime_file service/damage.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Recognizing a damaged copy of a secret.
+#
+# Without $HERD_SECRETS, as at boot and in a timer, the source of a delivered secret is its copy. A copy that differs
+# from its digest is therefore no change. The digests are those in state/SERVICE, and those in state/SERVICE.staged,
+# which has the lines of each version that has been staged or replaced since the last commit. One of these is installed
+# after an interrupted run or a rollback.
+import common/messages common/paths service/settings
+
+# staged_digests_file: returns its path in REPLY.
+staged_digests_file() { REPLY=${path_of[state]/<service>/$service}.staged; }
+
+# record_staged_digests LINES: adds these lines and the recorded ones to state/SERVICE.staged, without flushing it.
+record_staged_digests() {
+  local lines=$1 recorded=${path_of[state]/<service>/$service}
+  if [[ -r $recorded ]]; then
+    lines+=$'\n'$(<"$recorded")
+  fi
+  staged_digests_file
+  make_state_directory state && (umask 077 && printf '%s\n' "$lines" >>"$REPLY")
+}
+
+# is_damaged_copy SOURCE DIGEST: tests whether the source of an input is a copy that has never had the contents with
+# that salted digest. A copy without any recorded digest passes.
+is_damaged_copy() {
+  local source=$1 present=${2%%,*} file kind name digest has_digest=''
+  local mounted=${path_of[secrets]/<service>/$service} variables=${path_of['env-secrets']/<service>/$service}
+  [[ $source == @("$mounted"|"$variables")/* && -f $source ]] || return 1
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
+    [[ -r $file ]] || continue
+    while read -r kind name digest _; do
+      [[ $kind == *secrets && $source == "${path_of[$kind]/<service>/$service}/$name" ]] || continue
+      [[ ${digest%%,*} != "$present" ]] || return 1
+      has_digest=yes
+    done <"$file"
+  done
+  [[ -n $has_digest ]]
+}
+
+# die_of_damaged_copy FILE
+die_of_damaged_copy() {
+  local copy=$1
+  local alternative=", or set HERD_SECRETS to a directory that contains the file ${copy##*/}"
+  die "$could_not_run" "secret ${copy##*/} is damaged: $copy differs from its digest; nothing was changed." \
+    "Run \`herdc deploy\`$(advice "$alternative" '')"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/data_guards.sh ==========================================================================================
+add_runtime_file service/data_guards.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Refusing to start a container without its data, or on data that it would damage.
+import common/lists common/messages common/paths docker/containers docker/images
+import host/data host/inventory host/removal host/storage host/volume_states
+import service/anonymous_volumes service/containers service/contents service/definition service/description
+import service/image service/inputs service/markers service/options service/secrets service/settings service/volumes
+
+abandoned=() # the volumes whose data the new container would not have
+
+# Checks the volumes of a service, and sets `abandoned`. Changes nothing.
+check_volumes() {
+  check_declared_volumes
+  find_anonymous_volumes
+  find_covered_data
+  find_unmounted_data
+}
+
+# Exits if the new container would not have the service's data. The volumes must have been checked.
+require_kept_data() {
+  require_valid_copies
+  require_declared_data
+  [[ -z ${options[moving]} ]] || return 0
+  if ((${#abandoned[@]} > 0)); then
+    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
+      "Take it along with \`herdc deploy --move\`, or use $(quoted "${abandoned[@]/#/--allow-data-change=}")"
+  fi
+  require_filled_volumes
+}
+
+# --- Volumes that are moving ---
+
+# Exits unless each volume of the service is the valid copy of its data. With --moving, a job may fill a volume, and a
+# dry run assumes that the move succeeds.
+require_valid_copies() {
+  local storage marked
+  local -a accepted=(restored)
+  case ${options[mode]}:${options[moving]}:${job:+job} in
+    plan:yes:*) return 0 ;;
+    test:*) accepted+=(complete) ;;
+    *:yes:job) accepted+=(incoming complete frozen) ;;
+  esac
+
+  read_volume_states
+  for storage in "${volume_storage[@]}" "${anonymous_volumes[@]}"; do
+    if ! is_listed frozen "${accepted[@]}" && is_frozen "$storage"; then
+      die "$could_not_run" "a deployment is moving the data in $storage"
+    fi
+    for marked in "${marked_storage[@]}"; do
+      if ! has_state "$marked" "${accepted[@]}" && is_part_of "$storage" "$marked"; then
+        die_of_state "$marked"
+      fi
+    done
+  done
+}
+
+# Exits if the source declares a move or a restore to a volume that is new here. Only herdc sees the other hosts,
+# so only it can fill that volume, or know that there is nothing to move.
+require_declared_data() {
+  local i storage
+  [[ -z $is_run_by_herdc && -z ${HERD_BOOT-} ]] || return 0 # a boot starts only what has been deployed
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
+    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service" || has_files "$storage"; }; then
+      continue
+    fi
+    die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]} to $storage;" \
+      "nothing was changed. Run \`herdc deploy\`, or put the data in place and write \`data = \"leave\"\`"
+  done
+}
+
+# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
+# `abandoned` itself.
+require_data_in_place() {
+  [[ -z $is_run_by_herdc ]] || return 0
+  require_valid_copies
+  require_declared_data
+  require_filled_volumes
+}
+
+# die_of_state STORAGE: explains why the service cannot use a volume.
+die_of_state() {
+  local storage=$1 name=${state_of[$1.name]}
+  if has_state "$storage" old; then
+    die "$could_not_run" "$storage is an old copy of volume $name, whose data has moved to" \
+      "${state_of[$storage.peer_storage]} on ${state_of[$storage.peers]}; nothing was changed. Use the current source"
+  fi
+  die "$could_not_run" "the move or the restore of volume $name to $storage is unfinished; nothing was changed." \
+    "Repeat that command"
+}
+
+# Removes those containers of the service that mount an old copy, so that no rollback can start them.
+remove_outdated_containers() {
+  local role storage
+  for role in "${!id_of[@]}"; do
+    for storage in "${marked_storage[@]}"; do
+      if has_state "$storage" old && is_managed "${id_of[$role]}" && mounts_any "${id_of[$role]}" "$storage"; then
+        remove_container --force "${container[${id_of[$role]}.name]}" || die "$failed" "cannot remove $role"
+        break
+      fi
+    done
+  done
+  find_service_containers
+}
+
+# --- Abandoned volumes ---
+
+# abandon VOLUME: adds a volume to `abandoned`, unless the user has allowed that.
+abandon() {
+  if ! is_listed "$1" "${allowed_volumes[@]}" "${abandoned[@]}"; then
+    abandoned+=("$1")
+  fi
+}
+
+# Finds the anonymous volumes with data at whose paths the new container has other mounts. Their name is that path.
+find_covered_data() {
+  local target
+  for target in "${!covered_volumes[@]}"; do
+    if ! is_listed "$target" "${dropped_mounts[@]}" && has_files "${covered_volumes[$target]}"; then
+      abandon "$target"
+    fi
+  done
+}
+
+# Finds the data that the present container writes to, and that the new one would not have at the same path.
+find_unmounted_data() {
+  local id number storage ours
+  find_replaced_container || return 0
+  id=$REPLY
+  read_volume_states
+  for number in ${container[$id.mounts]}; do
+    [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    mount_source "${container[$id.mount.$number.target]}"
+    ours=$REPLY
+    is_same_storage "$storage" "$ours" && continue
+    has_state "$storage" old && continue
+    is_listed "$storage" "${left_storage[@]}" && continue
+    if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
+      abandon "$REPLY"
+    fi
+  done
+}
+
+# Returns in REPLY the managed container whose mounts the new one must have. Fails if there is none, or if the service
+# already has a container with the desired definition: whatever that lacks, an earlier run has allowed.
+find_replaced_container() {
+  if exists "$service"; then
+    inspect_role "$service"
+    is_managed "$REPLY" && ! has_desired_definition "$REPLY" || return 1
+    exists "$service.prev" || return 0
+  fi
+  exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
+}
+
+# --- Other writers ---
+
+# running_strangers ARRAY_NAME: fills an array with the containers from outside the deployment that could write to the
+# service's volumes. It is empty if no volume is exclusive.
+running_strangers() {
+  local -n found_ids=$1
+  local id
+  local -a exclusive
+  found_ids=()
+  exclusive_storage exclusive
+  ((${#exclusive[@]} > 0)) || return 0
+  for id in "${container_ids[@]}"; do
+    if is_running_state "${container[$id.state]}" && [[ -z ${service_of[$id]-} ]]; then
+      found_ids+=("$id")
+    fi
+  done
+}
+
+# require_only_writer [ID...]: exits if a running container of someone else, other than the IDs, can write to a volume.
+# Two databases on one directory corrupt it, and their own lock files do not prevent that, because each container has
+# its own process IDs.
+require_only_writer() {
+  local id number
+  local -a strangers
+  running_strangers strangers
+  inspect_containers "${strangers[@]}" 2>/dev/null || true # a container may have ended in the meantime
+  for id in "${strangers[@]}"; do
+    if [[ ${container[$id.name]} != "$service" ]] && ! is_listed "$id" "$@"; then
+      for number in ${container[$id.mounts]-}; do
+        require_unshared_mount "$id" "$number"
+      done
+    fi
+  done
+}
+
+# require_unshared_mount ID NUMBER: exits if a writable mount of another container overlaps with an exclusive volume.
+require_unshared_mount() {
+  local name=${container[$1.name]} their_volume=${container[$1.mount.$2.volume]} theirs=${container[$1.mount.$2.source]}
+  local ours
+  local -a exclusive
+  [[ $theirs != / ]] || return 0 # a monitoring agent may mount the root directory
+  if [[ -n $theirs ]]; then
+    theirs=$(realpath --canonicalize-missing -- "$theirs")
+  fi
+
+  exclusive_storage exclusive
+  for ours in "${exclusive[@]}"; do
+    if [[ $ours == /* ]]; then
+      ours=$(realpath --canonicalize-missing -- "$ours")
+    fi
+    if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
+      die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
+        "$ours; nothing was changed. Stop that container, or replace it: run" \
+        "\`docker rename $(quoted "$name" "$service")\` and use $(adopt_option)." \
+        "If both may write there, set \`shared = true\` in the volume"
+    fi
+  done
+}
+
+# --- Data that another container has initialized ---
+
+# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
+# would initialize its data anyway, or if the user has allowed a change.
+find_initialized_container() {
+  local id number
+  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
+  inspect_role "$service"
+  id=$REPLY
+  for number in ${container[$id.mounts]}; do
+    mounted_storage "$id" "$number"
+    if has_files "$REPLY"; then
+      REPLY=$id
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Exits if the new image differs from that of the present container in one of `data_versions`. Does nothing while the
+# image is not on this host.
+require_same_data_version() {
+  local id entry name pattern subject present wanted
+  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] && find_initialized_container || return 0
+  id=$REPLY
+  [[ ${container[$id.image]} != "$image_id" ]] || return 0
+  for entry in "${data_versions[@]}"; do
+    read -r name pattern subject <<<"$entry"
+    present=${container[$id.env.$name]-} wanted=${image_details[$image_id.env.$name]-}
+    if ! have_same_match "$pattern" "$present" "$wanted"; then
+      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
+        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
+        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
+    fi
+  done
+}
+
+# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
+have_same_match() {
+  local pattern=$1 first='' second=''
+  if [[ $2 =~ $pattern ]]; then
+    first=${BASH_REMATCH[0]}
+  fi
+  if [[ $3 =~ $pattern ]]; then
+    second=${BASH_REMATCH[0]}
+  fi
+  [[ $first == "$second" ]]
+}
+
+# Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
+require_same_init_env() {
+  local id name wanted
+  ((${#init_env[@]} > 0)) && find_initialized_container || return 0
+  id=$REPLY
+  for name in "${init_env[@]}"; do
+    # An unmanaged container may have received the value in another way.
+    is_managed "$id" || [[ -n ${container[$id.env.$name]+set} ]] || continue
+    desired_variable "$id" "$name" || continue
+    wanted=$REPLY
+    if [[ ${container[$id.env.$name]-} != "$wanted" ]]; then
+      die_of_init_change "$name"
+    elif has_new_secret "$wanted"; then
+      die_of_init_change "the secret in $name"
+    elif any_copy_differs is_installed_config "$wanted"; then
+      die_of_init_change "the file in $name"
+    fi
+  done
+}
+
+# desired_variable ID NAME: returns in REPLY the value of a variable in the new container. Fails if it is unset. A
+# default of the new image counts only if the present container ID has the variable too.
+desired_variable() {
+  local id=$1 name=$2 i
+  if [[ -n ${secret_values[$name]+set} ]]; then
+    REPLY=${secret_values[$name]}
+    return 0
+  fi
+  for ((i = ${#flags[@]} - 1; i >= 0; --i)); do
+    if [[ ${flags[i]} == "--env=$name="* ]]; then
+      REPLY=${flags[i]#*=*=}
+      return 0
+    fi
+  done
+  [[ -n ${container[$id.env.$name]+set} && -n ${image_details[$image_id.env.$name]+set} ]] || return 1
+  REPLY=${image_details[$image_id.env.$name]}
+}
+
+# has_new_secret PATH: tests whether PATH in the container is a mounted secret that is about to change.
+has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_secret secrets "${1#/run/secrets/}"; }
+
+# is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
+is_installed_secret() {
+  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f ${path_of[$1]/<service>/$service}/$2 ]]
+}
+
+# is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
+# host has a copy of it.
+is_installed_config() {
+  local name=${input_names[$2]}
+  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" ]] &&
+    [[ -f ${path_of[config]/<service>/$service}/$name ]]
+}
+
+# die_of_init_change SUBJECT
+die_of_init_change() {
+  local step="make it with the program's own tools"
+  if [[ $1 == *PASSWORD* && -n $password_change ]]; then
+    step="run \`herdc exec $(quoted "$service") -- $password_change\`"
+  fi
+  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
+    "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
+    "$(name_init_option)"
+}
+
+name_init_option() {
+  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+  advice ' (--allow-init-change for this script)' ''
+}
+
+# require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
+# deployed DESCRIPTION, unless its location does too.
+require_same_external_init_env() {
+  local deployed=$1 entry name location
+  [[ -z ${options[allow_init_change]} && -n $deployed ]] || return 0
+  for entry in "${external_init_env[@]}"; do
+    read -r name location <<<"$entry"
+    if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
+      die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
+        "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+    fi
+  done
+}
+
+# has_new_value NAME DESCRIPTION: tests whether a variable differs from that in a description, or the secret that it
+# holds or names is about to change.
+has_new_value() {
+  local pattern="^([$]')?--(secret-)?env=$1=" present wanted
+  present=$(grep -E "$pattern" <<<"$2") || true
+  wanted=$(grep -E "$pattern" <<<"$desired_description") || true
+  if [[ $wanted != "$present" ]]; then
+    return 0
+  elif [[ $wanted == --secret-env=* ]]; then
+    any_copy_differs is_installed_secret env-secrets "${wanted#*=*=}"
+  else
+    has_new_secret "${wanted#*=*=}"
+  fi
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/decision.sh =============================================================================================
 add_runtime_file service/decision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages container/adoptable container/changes container/completion container/containers
-import container/description container/limits container/options container/phase container/settings docker/containers
-import host/inventory inputs/inputs inputs/secrets network/isolation network/names network/network service/gate
-import service/health service/outcomes volumes/contents volumes/data_guards volumes/volumes
+import common/messages docker/containers host/inventory service/contents
+import service/adoptable service/changes service/completion service/containers service/data_guards service/description
+import service/gate service/health service/inputs service/isolation service/limits service/names service/network
+import service/options service/outcomes service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -489,13 +1966,280 @@ log_decision() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/definition.sh ===========================================================================================
+add_runtime_file service/definition.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The parts of the script's `docker run` command on this host.
+import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/settings
+
+flags=()                  # all flags but --detach and --name
+plain_flags=()            # the same without the variables that contain secrets
+declare -gA flag_value=() # the last value of each flag, by its name
+image=''                  # the reference of the image
+args=()                   # the arguments that follow it
+joined_networks=()        # Docker's names of the service's networks; the command has the first one
+host_entries=()           # NAME:ADDRESS for each name that the container resolves without DNS
+has_names_file=''         # `yes` if it mounts those as /etc/hosts; otherwise they are --add-host flags
+moved_names=()            # the entries that override those of this script; see host/moved_names.sh
+
+# Sets `joined_networks`. Their names depend on the deployment's first name on this host; see host/networks.sh.
+name_networks() {
+  local entry
+  joined_networks=()
+  for entry in "${networks[@]}"; do
+    case $entry in
+      default) joined_networks+=("herd-$first_name") ;;
+      external:*) joined_networks+=("${entry#*:}") ;;
+      *) joined_networks+=("herd-${first_name}_${entry/:/_}") ;;
+    esac
+  done
+}
+
+# load_definition [ARG...]: runs the script's `definition`, and sets the variables above. Appends the ARGs to `args`.
+load_definition() {
+  local i=2 # after `docker run`
+  definition
+  name_networks
+  flags=() plain_flags=() flag_value=() host_entries=("${host_names[@]}") has_names_file=''
+  for (( ; i < ${#run_command[@]}; ++i)); do
+    [[ ${run_command[i]} == --* ]] || break
+    add_flag "${run_command[i]}"
+  done
+  image=${run_command[i]}
+  args=("${run_command[@]:i+1}" "$@")
+  add_group_entries
+  apply_moved_names
+}
+
+# add_flag FLAG
+add_flag() {
+  local flag=$1 value=${1#*=} name=${1%%=*}
+  case $flag in
+    --detach | --name=*) return 0 ;;
+    --network=*)
+      value=${joined_networks[0]:-$value} # it differs from the script's only after a take-over
+      flag=--network=$value
+      ;;
+    --add-host=*) host_entries+=("$value") ;;
+    "--mount=type=bind,source=${path_of[mounted_names]/<service>/$service},target=/etc/hosts"*) has_names_file=yes ;;
+  esac
+
+  flags+=("$flag")
+  flag_value[${name#--}]=$value
+  if [[ $name != --env ]] || ! is_listed "${value%%=*}" "${assembled_env[@]}"; then
+    plain_flags+=("$flag")
+  fi
+}
+
+# Adds the hosts of `host_name_groups` to `host_entries`.
+add_group_entries() {
+  local name
+  ((${#host_name_groups[@]} > 0)) || return 0
+  load_cluster_hosts
+  for name in "${cluster_hosts[@]}"; do
+    if [[ -n ${host_address[$name]} ]] && is_listed "${host_group[$name]}" "${host_name_groups[@]}"; then
+      host_entries+=("$name:${host_address[$name]}")
+    fi
+  done
+}
+
+# Sets `moved_names`, and applies them to `host_entries`.
+apply_moved_names() {
+  local entry
+  read_moved_names moved_names "$service" "$generated_directory"
+  ((${#moved_names[@]} > 0)) || return 0
+  drop_entries host_entries "${moved_names[@]}"
+  for entry in "${moved_names[@]}"; do
+    if [[ $entry != *: ]]; then
+      host_entries+=("$entry")
+    fi
+  done
+}
+
+# mount_source TARGET: returns in REPLY the host path or the Docker volume that the command mounts at TARGET, or else
+# the empty string.
+mount_source() {
+  local target=$1 flag quote='"'
+  REPLY=''
+  for flag in "${flags[@]}"; do
+    [[ $flag == --mount=* ]] || continue
+    # The value is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
+    flag=${flag//$quote$quote/$'\n'}
+    flag=${flag//$quote/}
+    flag=${flag//$'\n'/$quote}
+    if [[ $flag, == *",target=$target,"* ]]; then
+      flag=${flag#*,source=}
+      REPLY=${flag%%,target=*}
+    fi
+  done
+}
+
+# is_mount_point TARGET: tests whether the command mounts anything at a path in the container.
+is_mount_point() {
+  local flag
+  for flag in "${flags[@]}"; do
+    [[ $flag != "--tmpfs=$1:"* ]] || return 0
+  done
+  mount_source "$1"
+  [[ -n $REPLY ]]
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/description.sh ==========================================================================================
+add_runtime_file service/description.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
+# replaced, and a description, from which the differences are listed.
+import common/messages docker/containers docker/flags service/definition service/image service/settings
+
+desired_description='' # one quoted shell word per line
+digest_input=''        # the part of it that the digest covers
+desired_digest=''      # sha256:HEX, once find_desired_digest has run
+
+# Sets the first two variables. The definition must have been loaded, and the image must have been looked up.
+describe_definition() {
+  local i
+  local -a words=("--image-id=$image_id" "${flags[@]}" ${health_command:+"--health-cmd=$health_command"})
+  words+=("${secret_env[@]/#/--secret-env=}")
+  # The arguments are numbered, so that their order counts and none can be mistaken for a flag.
+  for i in "${!args[@]}"; do
+    words+=("--argument=$((i + 1))=${args[i]}")
+  done
+  printf -v desired_description '%q\n' "${words[@]}"
+
+  # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
+  without_updatable_flags "$desired_description"
+  digest_input=herd-create-2$'\n'$REPLY
+  desired_digest=''
+  printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
+}
+
+# Sets `desired_digest`, or exits.
+find_desired_digest() {
+  local digest
+  [[ -z $desired_digest ]] || return 0
+  digest=$(exec sha256sum <<<"$digest_input") || die "$could_not_run" "cannot compute the digest of the definition"
+  desired_digest=sha256:${digest%% *}
+}
+
+# has_desired_definition ID: tests the digest of an inspected container. The same description implies the same digest.
+has_desired_definition() {
+  local id=$1
+  if [[ -n $desired_description && ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]]; then
+    return 0
+  fi
+  find_desired_digest
+  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]]
+}
+
+# without_updatable_flags DESCRIPTION: returns the other lines in REPLY. limits.sh compares those flags instead.
+without_updatable_flags() {
+  local line kept=''
+  while IFS= read -r line; do
+    if [[ -n $line ]] && ! is_updatable "$line"; then
+      kept+=$line$'\n'
+    fi
+  done <<<"$1"
+  REPLY=${kept%$'\n'}
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/disk_guards.sh ==========================================================================================
+add_runtime_file service/disk_guards.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Making Docker refuse a container whose disk is missing or is a different one.
+#
+# Docker starts containers without these scripts: at boot, after a crash, and for `docker start`. So each directory on a
+# data disk has a guard, a file that only this disk has, and its containers have a mount that fails without the file.
+#
+# The guard is .herd-volume.KEY, where KEY identifies the directory and the host. It is next to the directory, and is
+# the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
+# with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
+# view of the directory. Docker resolves a target inside the container, and cannot create it there.
+import common/files common/messages common/paths docker/containers host/ownership host/volume_files
+import service/options service/settings
+
+readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
+
+# The results of locate_guard.
+declare -gA guard=([key]='' [directory]='' [file]='' [is_inside]='')
+
+# locate_guard PATH: sets `guard` for a directory.
+locate_guard() {
+  local path=$1 owner_name owner_host digest
+  read -r owner_name owner_host _ <<<"${owner_history[0]}" # a take-over replaces no container
+  digest=$(sha256sum <<<"$owner_name $owner_host $path")
+  path=$(realpath --canonicalize-missing -- "$path")
+  guard=([key]=${digest:0:16} [directory]=${path%/*}/ [is_inside]='')
+  if mountpoint -q -- "$path"; then
+    guard[directory]=$path/
+    guard[is_inside]=yes
+  fi
+  guard[file]=${guard[directory]}.herd-volume.${guard[key]}
+}
+
+# was_guarded PATH: sets `guard`, and tests whether the directory has ever had it.
+was_guarded() { [[ -d $guard_index ]] && locate_guard "$1" && [[ -e $guard_index/${guard[key]} ]]; }
+
+# is_on_data_disk PATH: tests whether a directory exists, on a file system that the host can boot without.
+is_on_data_disk() {
+  local mount_point
+  [[ -d $1 ]] && mount_point=$(findmnt --noheadings --output TARGET --target "$1") || return 1
+  [[ $mount_point != / && $mount_point != "$(findmnt --noheadings --output TARGET --target "$state_root")" ]]
+}
+
+# needs_guard PATH: tests whether a directory should have a guard, and then sets `guard`.
+needs_guard() {
+  local path=$1
+  if was_guarded "$path"; then
+    return 0
+  fi
+  is_on_data_disk "$path" && locate_guard "$path" && [[ -w ${guard[directory]} ]] || return 1
+  # Docker copies the files and the owner from the image only to a named volume that is completely empty.
+  [[ -z ${guard[is_inside]} || -n $(find "${guard[directory]}" -mindepth 1 -print -quit) ]]
+}
+
+# require_guard PATH: exits if a directory has lost its guard.
+require_guard() {
+  local path=$1
+  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
+    die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
+      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
+  fi
+}
+
+# write_guard PATH: creates the guard of a checked directory, if it needs one.
+write_guard() {
+  local path=$1
+  needs_guard "$path" || return 0
+  if [[ -L ${guard[file]} || ! -f ${guard[file]} ]]; then
+    write_volume_file "${guard[directory]%/}" "${guard[file]##*/}" 'Containers do not start without this file.' ||
+      die "$could_not_run" "cannot write ${guard[file]}"
+  fi
+  if [[ ! -e $guard_index/${guard[key]} ]]; then
+    write_durably "$guard_index/${guard[key]}" 0644 "$path" || die "$could_not_run" "cannot write to $guard_index"
+  fi
+}
+
+# guard_mounts ARRAY_NAME: fills an associative array with the sources of the mounts for `guard`, by target.
+guard_mounts() {
+  local -n source_at=$1
+  local target=$guard_targets/${guard[key]}
+  source_at=(["$target"]=${guard[file]})
+  if [[ -n ${guard[is_inside]} ]]; then
+    source_at=(["$target"]=${guard[directory]%/} ["$target/${guard[file]##*/}"]=$guard_index/${guard[key]})
+  fi
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/exec.sh =================================================================================================
 add_runtime_file service/exec.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Running a command in the service's container, or in a temporary one like it.
-import common/messages common/this_host container/containers container/definition container/image container/options
-import container/settings inputs/secrets network/isolation network/network service/begin volumes/data_guards
-import volumes/volumes
+import common/messages common/this_host
+import service/begin service/containers service/data_guards service/definition service/image service/isolation
+import service/network
+import service/options service/secrets service/settings service/volumes
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
 execute() {
@@ -549,9 +2293,9 @@ add_runtime_file service/gate.sh <<'END_OF_RUNTIME_FILE'
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/files common/messages common/paths common/report common/this_host container/containers
-import container/definition container/options container/peers container/settings docker/answers docker/containers
-import docker/fetch network/isolation
+import common/files common/messages common/paths common/report common/this_host
+import docker/answers docker/containers docker/fetch
+import service/containers service/definition service/isolation service/options service/peers service/settings
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
@@ -802,12 +2546,12 @@ add_runtime_file service/health.sh <<'END_OF_RUNTIME_FILE'
 #
 # There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
 # which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
-# has to keep running, or to complete; see container/completion.sh.
+# has to keep running, or to complete; see completion.sh.
 #
 # This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
-import common/messages common/this_host common/waiting container/completion container/containers container/definition
-import container/image container/options container/peers container/settings docker/answers docker/checks
-import docker/containers docker/images inputs/secrets service/create
+import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
+import service/completion service/containers service/create service/definition service/image service/options
+import service/peers service/secrets service/settings
 
 # These are in seconds. An image must not be able to delay a deployment for good.
 readonly max_image_start_period=1800
@@ -1112,14 +2856,133 @@ show_check_output() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/image.sh ================================================================================================
+add_runtime_file service/image.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The image of the service on this host.
+import common/files common/messages common/paths common/report common/this_host
+import docker/answers docker/client docker/fetch docker/images service/definition service/settings
+
+image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
+image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
+
+# find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
+# makes it available, and `plan` logs how. `look` tolerates a missing image.
+find_service_image() {
+  local how=$1 tagged_id
+  local -a wanted=("$image" "$recorded_id" "$recorded_digest" "$architecture")
+  if [[ $how == fetch ]]; then
+    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+  fi
+
+  case $how in
+    fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
+    plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
+    look) find_local_image "${wanted[@]}" || REPLY='' ;;
+  esac
+  image_id=${REPLY:-$recorded_id}
+  image_to_run=$image
+  tagged_id=${image_named[$image]-} # only now, because fetching the image may have changed it
+  [[ $how == fetch && -n $recorded_id && $tagged_id != "$image_id" ]] || return 0
+
+  # The tag is only for the convenience of `docker ps`. Whoever has moved it must not choose what runs.
+  if [[ -z $tagged_id ]] && tag_image "$image_id" "$image"; then
+    return 0
+  fi
+  log "tag $image points to a different image on this host; using $image_id"
+  image_to_run=$image_id
+}
+
+# for_each_image COMMAND...: runs COMMAND REFERENCE ID DIGEST ARCHITECTURE for the images of the service and its gate.
+# Fails if one of them fails.
+for_each_image() {
+  local status=0
+  "$@" "$image" "$recorded_id" "$recorded_digest" "$architecture" || status=$?
+  if [[ -n $gate_image && $gate_image != "$image" ]]; then
+    "$@" "$gate_image" "$gate_id" "$gate_digest" "$architecture" || status=$?
+  fi
+  return "$status"
+}
+
+# Implements --pull.
+pull_images() {
+  for_each_image fetch_or_report || return "$could_not_run"
+  find_service_image fetch # this tags it, so that the update finds it with one call
+}
+
+# fetch_or_report REFERENCE ID DIGEST ARCHITECTURE: the report makes `herdc deploy` send the image.
+fetch_or_report() {
+  if ! fetch_image "$@"; then
+    report_string summary "${fetch_failure[registry]}"
+    print_report image "$1"
+    return 1
+  fi
+}
+
+# Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
+record_image() {
+  local file=${path_of[images]/<service>/$service} id
+  local -a earlier=() ids=("$image_id")
+  if [[ -r $file ]]; then
+    mapfile -t earlier <"$file"
+  fi
+  [[ ${earlier[0]-} != "$image_id" ]] || return 0
+  for id in "${earlier[@]}"; do
+    if [[ -n $id && $id != "$image_id" ]]; then
+      ids+=("$id")
+    fi
+  done
+
+  # Several builds can share a reference. A tag of its own protects this one from `docker image prune`.
+  if [[ $image =~ :[0-9a-f]{32}$ ]]; then
+    tag_image "$image_id" "$image-${image_id:7:12}" || true
+  fi
+  make_state_directory state && replace_file "$file" 0644 printf '%s\n' "${ids[@]}"
+}
+
+# Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.
+container_uid() {
+  local user=${flag_value[user]-}
+  if [[ -z $user ]]; then
+    image_id_of "$image_id" || return
+    user=${image_details[$REPLY.user]-}
+  fi
+  user=${user%%:*}
+  case $user in
+    '' | root) echo 0 ;;
+    *[!0-9]*) uid_in_image "$user" ;;
+    *) echo "$((10#$user))" ;;
+  esac
+}
+
+# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
+# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
+uid_in_image() {
+  local user=$1 reader=$service.herd-passwd entries='' name uid
+  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
+  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
+    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
+    docker_quiet rm --volumes "$reader" || true
+  fi
+
+  while IFS=: read -r name _ uid _; do
+    if [[ $name == "$user" ]]; then
+      echo "$uid"
+      return 0
+    fi
+  done <<<"$entries"
+  die "$could_not_run" "user $user is not in /etc/passwd of image $image; nothing was changed"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/incoming.sh =============================================================================================
 add_runtime_file service/incoming.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
-import common/lists common/messages common/report container/definition container/description container/image
-import container/options container/settings docker/client docker/images docker/volumes host/contents host/data
-import host/storage host/volume_states service/begin service/blockers service/decision service/surge
-import volumes/anonymous_volumes volumes/data_guards volumes/volumes
+import common/lists common/messages common/report docker/client docker/images docker/volumes
+import host/contents host/data host/storage host/volume_states
+import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
+import service/description service/image service/options service/settings service/surge service/volumes
 
 # Implements --receive: creates the volume at a path of the container, marks it as incoming, and reports its storage.
 # A restore begins with an empty volume, and a copy continues with what an earlier attempt has left.
@@ -1267,13 +3130,610 @@ require_free_ports() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/inputs.sh ===============================================================================================
+add_runtime_file service/inputs.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The service's inputs, which are its configuration files and its secrets, and whether they have changed.
+#
+# Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
+# has loaded.
+import common/files common/lists common/messages common/paths common/this_host host/volume_files service/changes
+import service/containers service/damage service/phase service/secrets service/settings
+
+# The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
+readonly all_kinds=(config secrets env-secrets)
+
+# The results of find_inputs, with one element for each input. A name with a final slash is a directory of files that
+# are not executable. It is handled as a unit, because a process for each of thousands of files would take minutes.
+input_kinds=()
+input_names=()
+input_sources=()
+input_is_delivered=()
+input_access=() # OWNER/MODE of a mounted secret that sets at least one of them
+
+# The contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input. The line of one of the
+# `startup_secrets` ends with " startup", so that its removal is recognized too. DIGEST is that of the contents, a
+# comma, and what decides the mode of the copy.
+desired_inputs=''
+
+needs_restart='' # a result of find_input_changes: whether a reload would leave the process with an old secret
+
+has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} > 0)); }
+
+# is_template INDEX: tests whether an input is a configuration file that contains secrets.
+is_template() { [[ ${input_kinds[$1]} == config ]] && is_listed "${input_names[$1]}" "${assembled_files[@]}"; }
+
+# is_startup_secret INDEX
+is_startup_secret() {
+  local name
+  [[ ${input_kinds[$1]} == secrets ]] || return 1
+  for name in "${startup_secrets[@]}"; do
+    ! is_listed "${input_names[$1]}" "$name" "${secret_setting[$name.mount_as]-}" || return 0
+  done
+  return 1
+}
+
+# add_input KIND NAME SOURCE [IS_DELIVERED [ACCESS]]
+add_input() {
+  input_kinds+=("$1")
+  input_names+=("$2")
+  input_sources+=("$3")
+  input_is_delivered+=("${4-}")
+  input_access+=("${5-}")
+}
+
+# add_secret_input KIND NAME HOST_FILE: a secret with `mount_as` has two copies, so that each path that is derived from
+# its name stays valid.
+add_secret_input() {
+  local kind=$1 name=$2 host_file=$3 is_delivered=yes access='' source file_name
+  local -a file_names=("$name")
+  secret_source "$name" "$host_file"
+  source=$REPLY
+  if [[ -n $host_file ]]; then
+    is_delivered=''
+    require_no_escape "$host_file"
+  fi
+  if [[ $kind == secrets ]]; then
+    file_names+=(${secret_setting[$name.mount_as]:+"${secret_setting[$name.mount_as]}"})
+    if [[ -n ${secret_setting[$name.owner]-}${secret_setting[$name.mode]-} ]]; then
+      access=${secret_setting[$name.owner]-}/${secret_setting[$name.mode]-}
+    fi
+  fi
+
+  for file_name in "${file_names[@]}"; do
+    add_input "$kind" "$file_name" "$source" "$is_delivered" "$access"
+  done
+}
+
+list_inputs() {
+  local path name
+  input_kinds=() input_names=() input_sources=() input_is_delivered=() input_access=()
+  for path in "${config_files[@]}"; do
+    case $path in
+      core/*) name=${path#core/*/} ;;
+      *) name=${path#*/} ;;
+    esac
+    add_input config "${name#'{host}/'}" "$generated_directory/${path/'{host}'/$host}"
+  done
+  for_each_secret add_secret_input
+}
+
+# is_present SOURCE
+is_present() { [[ -f $1 || ($1 == */ && -d $1) ]]; }
+
+# find_inputs strict|lenient: sets the variables above and reads the secrets, before anything is stopped. `strict` exits
+# if a file cannot be read. `lenient` is for a status, and then leaves `desired_inputs` empty, which hides any change.
+find_inputs() {
+  local strictness=$1 i
+  desired_inputs=''
+  list_inputs
+  for i in "${!input_sources[@]}"; do
+    if is_present "${input_sources[i]}" && [[ -r ${input_sources[i]} ]]; then
+      continue
+    elif [[ $strictness == strict ]]; then
+      die_without_input "$i"
+    elif [[ $EUID != 0 || -z ${input_is_delivered[i]} ]]; then
+      # A secret that was never delivered counts as a change, but only root can tell that it is missing.
+      ignore_secret_values
+      return 0
+    fi
+  done
+
+  read_secret_values "$strictness"
+  if has_inputs; then
+    desired_inputs=$(describe_inputs)
+  fi
+}
+
+# die_without_input INDEX
+die_without_input() {
+  local kind=${input_kinds[$1]} name=${input_names[$1]} source=${input_sources[$1]}
+  if [[ -z ${input_is_delivered[$1]} ]]; then
+    die "$could_not_run" "file $source for ${kind%s} $name is missing or unreadable"
+  elif [[ -n ${HERD_SECRETS-} ]]; then
+    die "$could_not_run" "secret $name is missing: cannot read $source"
+  fi
+  local alternative=", or set HERD_SECRETS to a directory that contains the file $name"
+  die "$could_not_run" "secret $name has not been delivered to this host;" \
+    "run \`herdc deploy\`$(advice "$alternative" '')"
+}
+
+# --- Digests ---
+
+# Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
+describe_inputs() {
+  local word='' salt='' i digest file
+  for file in "${path_of[state]/<service>/$service}"{,.staged}; do
+    if [[ -r $file && -z $salt ]]; then
+      read -r word salt <"$file" || true
+    fi
+  done
+  if [[ $word != salt || ! $salt =~ ^[0-9a-f]{32}$ ]]; then
+    salt=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+  fi
+
+  echo "salt $salt"
+  for i in "${!input_sources[@]}"; do
+    digest=$(print_salted_input "$i" "$salt" | sha256sum)
+    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *},"
+    print_input_mode "$i"
+    if is_startup_secret "$i"; then
+      printf ' startup'
+    fi
+    echo
+  done
+}
+
+# print_salted_input INDEX SALT: prints what is hashed for an input.
+print_salted_input() {
+  local source=${input_sources[$1]} salt=$2
+  if ! is_present "$source"; then
+    printf missing
+    return 0
+  fi
+
+  printf %s "$salt"
+  if [[ $source == */ ]]; then
+    (cd -- "$source" && find . -type f -print0 | sort -z | xargs -0r sha256sum)
+  else
+    cat -- "$source"
+  fi
+}
+
+# print_input_mode INDEX: prints what decides the mode of an input's copy.
+print_input_mode() {
+  local kind=${input_kinds[$1]} source=${input_sources[$1]}
+  if [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
+    printf delivered
+  elif [[ $kind == config && $source != */ && -x $source ]]; then
+    printf executable
+  fi
+  printf %s "${input_access[$1]}"
+}
+
+# Returns in REPLY a source that is a damaged copy. Fails if there is none.
+find_damaged_copy() {
+  local i digest
+  local -a lines
+  [[ -n $desired_inputs ]] || return 1
+  mapfile -t -s 1 lines <<<"$desired_inputs" # without the salt
+  for i in "${!input_sources[@]}"; do
+    read -r _ _ digest _ <<<"${lines[i]}"
+    if is_damaged_copy "${input_sources[i]}" "$digest"; then
+      REPLY=${input_sources[i]}
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Records that the service has loaded the desired inputs.
+record_inputs() {
+  has_inputs || return 0
+  make_state_directory state && write_durably "${path_of[state]/<service>/$service}" 0600 "$desired_inputs"
+}
+
+# --- Comparing ---
+
+# Adds the differences from the inputs that the service last loaded to `changes`, and sets `needs_restart`. Fails if
+# there are none.
+find_input_changes() {
+  local -A loaded=() desired=() startup_mark=()
+  local kind name digest mark key count=${#changes[@]}
+  needs_restart=''
+  [[ -n $desired_inputs ]] || return 1
+  if find_damaged_copy; then
+    add_change "$REPLY is damaged"
+    return 0
+  fi
+  if [[ -r ${path_of[state]/<service>/$service} ]]; then
+    while read -r kind name digest mark; do
+      [[ $kind != salt ]] || continue
+      key="${kind%s} $name"
+      loaded[$key]=$digest
+      startup_mark[$key]=$mark
+    done <"${path_of[state]/<service>/$service}"
+  fi
+
+  while read -r kind name digest mark; do
+    [[ $kind != salt ]] || continue
+    key="${kind%s} $name"
+    desired[$key]=$digest
+    if [[ -z ${loaded[$key]+known} ]]; then
+      add_input_change "$key: new" "$mark"
+    elif [[ ${loaded[$key]} != "$digest" ]]; then
+      add_input_change "$key: changed" "$mark"
+    fi
+  done <<<"$desired_inputs"
+  for key in "${!loaded[@]}"; do
+    if [[ -z ${desired[$key]+known} ]]; then
+      add_input_change "$key: gone" "${startup_mark[$key]}"
+    fi
+  done
+
+  if ((${#changes[@]} == count)) && { any_copy_differs true || copies_are_unverified; }; then
+    add_change "a previous run was interrupted, or the copies in $state_root were modified"
+  fi
+  if any_copy_differs is_startup_secret; then # an interrupted run may have started the process with that copy
+    needs_restart=yes
+  fi
+  ((${#changes[@]} > count))
+}
+
+# add_input_change CHANGE MARK: MARK is `startup` or empty.
+add_input_change() {
+  add_change "$1"
+  if [[ -n $2 ]]; then
+    needs_restart=yes
+  fi
+}
+
+# any_copy_differs FILTER...: tests whether an installed copy differs from its source, among the inputs for which
+# `FILTER... INDEX` succeeds.
+any_copy_differs() {
+  local i source copy
+  for i in "${!input_sources[@]}"; do
+    "$@" "$i" || continue
+    source=${input_sources[i]}
+    copy=${path_of[${input_kinds[i]}]/<service>/$service}/${input_names[i]}
+    if [[ $source == */ ]]; then
+      diff --recursive --brief -- "$source" "$copy" &>/dev/null || return 0
+    elif is_template "$i"; then
+      print_filled_file "$source" lenient | cmp --silent - "$copy" || return 0
+    else
+      cmp --silent -- "$source" "$copy" || return 0
+    fi
+  done
+  return 1
+}
+
+# Tests for copies from an interrupted run. A replacement, an adoption or a trial that is resumed verifies them itself.
+copies_are_unverified() { ! exists "$service.prev" && ! has_disturbed_service && has_previous_copies; }
+
+has_previous_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do
+    [[ ! -d ${path_of[$kind]/<service>/$service}.prev ]] || return 0
+  done
+  return 1
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/isolation.sh ============================================================================================
+add_runtime_file service/isolation.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The service's part in the isolation of containers: the MAC addresses by which the firewall knows its containers, and
+# its rules. See host/isolation.sh.
+import common/files common/messages docker/client docker/containers docker/networks host/firewall host/isolation
+import host/ownership service/changes service/definition service/settings
+
+# --- Containers ---
+
+# identity_flags ARRAY_NAME own|surge|temporary [NUMBER]: appends the flags that give a container a MAC address of the
+# service on each of its networks. Containers that can run at the same time need different ones. NUMBER is the result of
+# next_surge_number.
+identity_flags() {
+  local -n identified=$1
+  local number mac i flag option aliases=''
+  [[ -n $is_isolated ]] || return 0
+  case $2 in
+    own) number=0 ;;
+    surge) number=$3 ;;
+    temporary) number=$((RANDOM + 3)) ;;
+  esac
+  mac_prefix_of "$service"
+  printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
+  for flag in "${flags[@]}"; do
+    if [[ $2 == own && $flag == --network-alias=* ]]; then
+      aliases+=,alias=${flag#*=}
+    fi
+  done
+
+  for i in "${!networks[@]}"; do
+    option=mac-address=$mac
+    if [[ ${networks[i]} == external:* ]]; then
+      option='' # such a network may span the hosts, which would all use this address
+    fi
+    if ((i == 0)); then
+      identified+=(${option:+"--$option"})
+    else # `docker network connect` cannot set the address
+      identified+=("--network=name=${joined_networks[i]}${option:+,$option}$aliases")
+    fi
+  done
+}
+
+# Exits if another service on this host has the same MAC addresses. The compiler cannot know one of another deployment,
+# or one that has left the source.
+require_own_identity() {
+  local file jump
+  [[ -n $is_isolated ]] || return 0
+  mac_prefix_of "$service"
+  jump="-s $REPLY:00:00/$service_mask -j "
+  while IFS= read -r file; do
+    file=${file##*/}
+    [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
+        "give the same MAC address; rename $service. Nothing was changed"
+  done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
+}
+
+# Exits if the firewall could not identify a new container by those flags.
+require_identity_support() {
+  require_own_identity
+  if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
+    die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
+      "$REPLY; nothing was changed"
+  fi
+}
+
+# helper_flags ARRAY_NAME: appends the flags for a temporary container that does not get those of the service.
+helper_flags() {
+  local -n helper=$1
+  identity_flags "$1" temporary
+  helper+=(${is_isolated:+--cap-drop=NET_RAW})
+}
+
+# has_identity ID: tests whether an inspected container is still on all networks where it needs its MAC address.
+has_identity() {
+  local network
+  [[ -n $is_isolated ]] || return 0
+  for network in "${joined_networks[@]}"; do
+    is_on_network "$1" "$network" || return 1
+  done
+}
+
+# announce_container ID: makes a container that has just started send its MAC addresses to its neighbors, which may know
+# its IP addresses under others. Docker does that only since version 28; before, it derived the one from the other.
+announce_container() {
+  local id=$1 rules=$firewall_directory/$first_name.$service.access.rules
+  [[ -z $job && (-e $rules || -e $rules.old) ]] || return 0
+  if reinspect_container "$id" && [[ -n ${container[$id.ip]-} && ${container[$id.pid]} != 0 ]]; then
+    # shellcheck disable=SC2016 # the inner shell expands these
+    nsenter --target "${container[$id.pid]}" --net sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify
+      ip -brief link show type veth | while read -r name _ mac _; do
+        ip link set dev "${name%@*}" address "$mac"
+      done' 2>/dev/null || true # it may have exited
+  fi
+  forget_details "$id"
+}
+
+# --- Rules ---
+
+# Returns in REPLY the rules for the connections that the service may open.
+find_service_access() {
+  REPLY=''
+  [[ -n $is_isolated ]] || return 0
+  REPLY=$(load_isolation && print_access_rules "$service")
+}
+
+# Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
+prepare_access() {
+  local name=$first_name.$service.access rules
+  require_identity_support
+  if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
+    exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
+  fi
+  find_service_access || return
+  rules=$REPLY
+  if [[ -n $rules || -e $firewall_directory/$name.rules ]]; then
+    with_network_lock set_rules "$name" "$rules"
+  fi
+}
+
+# stale_access_files ARRAY_NAME: fills an array with the existing rules that only a previous container needs.
+stale_access_files() {
+  local -n stale=$1
+  local prefix=$firewall_directory/$first_name.$service
+  stale=()
+  if [[ -e $prefix.access.rules.old ]]; then
+    stale+=("$prefix.access.rules.old")
+  fi
+  if [[ -e $prefix.exempt.rules && (-n $is_isolated || ${#networks[@]} == 0) ]]; then
+    stale+=("$prefix.exempt.rules")
+  fi
+}
+
+# Unloads those rules, once that container cannot start again. They stay if this script is older than a move, because
+# they then open the new address.
+commit_access() {
+  local -a files
+  ((${#moved_names[@]} == 0)) || return 0
+  stale_access_files files
+  if ((${#files[@]} > 0)); then
+    with_network_lock drop_rules "${files[@]}"
+  fi
+}
+
+# Tests whether the service's rules on this host are the desired ones, and no others.
+has_current_access() {
+  local -a files
+  stale_access_files files
+  ((${#files[@]} == 0)) || return 1
+  find_service_access && has_contents "$firewall_directory/$first_name.$service.access.rules" "$REPLY"
+}
+
+# Adds to `changes` whether they differ.
+find_access_drift() { has_current_access || add_change "isolation: rules missing or changed -> loaded"; }
+END_OF_RUNTIME_FILE
+
+# ==== service/limits.sh ===============================================================================================
+add_runtime_file service/limits.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The settings that `docker update` changes without a restart: the limits of memory and CPUs, and the restart policy.
+# docker/flags.tsv lists them.
+#
+# The label of a container cannot change, so it has the values from its creation. Once a script has applied others, they
+# are in state/SERVICE.updated, as one line "ID --NAME=VALUE" for each container and flag.
+import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
+import service/changes service/definition service/settings
+
+undo_flags=() # the earlier values that restore_settings applies
+
+# applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
+# container's present value may differ, after a manual change or during a replacement.
+applied_setting() {
+  local id=$1 name=$2 file=${path_of[updated_limits]/<service>/$service} value=$'([^\n]*)'
+  REPLY=''
+  if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  elif [[ ${container[$id.label.org.herdc.definition]-} =~ $'\n'"--$name="$value ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  fi
+}
+
+# setting_differs ID NAME: tests whether an inspected container has another value than the script.
+setting_differs() {
+  local id=$1 name=$2
+  to_inspected_unit "$name" "${flag_value[$name]-}"
+  [[ ${container[$id.$name]} != "$REPLY" ]] || return 1
+
+  # On a kernel without swap accounting, Docker drops the limit, and no update can restore it.
+  if [[ $name == memory-swap && ${container[$id.$name]} == -1 ]]; then
+    docker_setting SwapLimit 2>/dev/null && [[ $REPLY == true ]]
+  fi
+}
+
+# find_limit_changes ID: adds each difference to `changes`.
+find_limit_changes() {
+  local id=$1 name
+  for name in "${updatable_flags[@]}"; do
+    if setting_differs "$id" "$name" && ! follows_memory "$id" "$name"; then
+      from_inspected_unit "$name" "${container[$id.$name]}"
+      add_change "$name: $REPLY -> ${flag_value[$name]:-none}"
+    fi
+  done
+}
+
+# follows_memory ID NAME: tests whether a flag only repeats the memory limit, both in the container and in the script.
+follows_memory() {
+  local id=$1 name=$2
+  [[ $name == memory-swap && ${container[$id.$name]} == "${container[$id.memory]}" ]] &&
+    [[ ${flag_value[$name]-} == "${flag_value[memory]-}" ]]
+}
+
+# can_update_in_place ID: tests whether `docker update` can apply all differences.
+can_update_in_place() {
+  local id=$1 name
+  for name in "${updatable_flags[@]}"; do
+    setting_differs "$id" "$name" || continue
+    [[ -n ${flag_value[$name]-} ]] || return 1 # it cannot remove a limit
+    if [[ ${flag_kind[$name]} == raise ]] && is_lowered "$id" "$name"; then
+      return 1
+    fi
+  done
+}
+
+# is_lowered ID NAME: tests whether the source has lowered or added a limit. Undoing a manual change does not count.
+is_lowered() {
+  local id=$1 name=$2
+  local present=${container[$id.$name]}
+  applied_setting "$id" "$name"
+  [[ $REPLY != "${flag_value[$name]}" ]] || return 1
+  to_inspected_unit "$name" "${flag_value[$name]}"
+  ((present <= 0 || REPLY < present))
+}
+
+# update_in_place ID: gives the service's container the values of the script, or exits.
+update_in_place() {
+  local name
+  local -a words=()
+  for name in "${updatable_flags[@]}"; do
+    words+=(${flag_value[$name]:+"--$name=${flag_value[$name]}"})
+    applied_setting "$1" "$name"
+    if [[ ${flag_kind[$name]} == update && -n $REPLY && $REPLY != "${flag_value[$name]-}" ]]; then
+      undo_flags+=("--$name=$REPLY")
+    fi
+  done
+  # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
+  record_applied_settings "$1" || die "$failed" "cannot write to ${path_of[state]%/*}; the container was not changed"
+  change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
+}
+
+# restore_settings ID: undoes update_in_place. A raised limit stays, because lowering it could kill the process.
+restore_settings() {
+  ((${#undo_flags[@]} > 0)) || return 0
+  log_error "restoring ${undo_flags[*]}"
+  change_container update "${undo_flags[@]}" "$service" && record_applied_settings "$1" "${undo_flags[@]}"
+}
+
+# record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
+record_applied_settings() {
+  local id=$1 file=${path_of[updated_limits]/<service>/$service} name value other flag differs=''
+  local -a lines=()
+  local -A given=()
+  for flag in "${@:2}"; do
+    given[${flag%%=*}]=${flag#*=}
+  done
+  for name in "${updatable_flags[@]}"; do
+    value=${given["--$name"]-${flag_value[$name]-}}
+    lines+=("$id --$name=$value")
+    applied_setting "$id" "$name"
+    if [[ $REPLY != "$value" ]]; then
+      differs=yes
+    fi
+  done
+  [[ -n $differs ]] || return 0
+
+  while read -r other flag; do
+    if [[ $other != "$id" ]] && is_listed "$other" "${container_ids[@]}"; then # a rollback may need it
+      lines+=("$other $flag")
+    fi
+  done < <(print_files "$file")
+  join_with $'\n' "${lines[@]}"
+  make_state_directory state && write_durably "$file" 0600 "$REPLY"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/lock.sh =================================================================================================
+add_runtime_file service/lock.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The lock that serializes the runs which change one service on this host.
+import common/messages common/paths host/ownership service/options service/settings
+
+service_lock='' # its file descriptor
+
+# Takes the lock until the script exits.
+lock_service() {
+  lock_file_of "$service"
+  local file=$REPLY
+  make_directory "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
+  exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
+  show_activity "waiting for another run of the script of $service"
+  flock --wait "${options[wait]}" "$service_lock" ||
+    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
+      "nothing was changed"
+  end_activity
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/main.sh =================================================================================================
 add_runtime_file service/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host container/definition container/image
-import container/options container/settings container/stop docker/flush service/begin service/exec service/gate
-import service/incoming service/print service/removal service/status service/surge service/up
+import common/messages common/pins common/project common/this_host docker/flush
+import service/begin service/definition service/exec service/gate service/image service/incoming
+import service/options service/print service/removal service/settings service/status service/stop service/surge
+import service/up
 
 service_usage() {
   cat <<END
@@ -1378,12 +3838,102 @@ run_service_command() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/markers.sh ==============================================================================================
+add_runtime_file service/markers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Checking and writing the markers of the service's directories, which host/markers.sh describes.
+import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
+import common/paths service/options service/settings
+
+# is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
+is_known_volume() {
+  local -a known
+  [[ -r ${path_of[known_volumes]/<service>/$service} ]] || return 1
+  mapfile -t known <"${path_of[known_volumes]/<service>/$service}"
+  is_listed "$1" "${known[@]}"
+}
+
+# remember_volume STORAGE
+remember_volume() {
+  if ! is_known_volume "$1"; then
+    mkdir -p -- "${path_of[known_volumes]%/*}"
+    printf '%s\n' "$1" >>"${path_of[known_volumes]/<service>/$service}"
+  fi
+}
+
+# find_other_writer PATH WRITERS: returns the service that a directory is marked for in REPLY. Fails if there is none,
+# or if it is in the comma-separated list WRITERS.
+find_other_writer() {
+  local path=$1 writers=$2
+  local -a markers
+  find_markers "$path" markers && read_marker "${markers[0]}" || return 1
+  read -r _ REPLY _ <<<"$REPLY"
+  [[ ,$writers, != *",$REPLY,"* ]]
+}
+
+# require_valid_marker PATH WRITERS VOLUME: exits unless a directory is new, or is marked for one of the WRITERS. VOLUME
+# is its name in the source, or `-`.
+require_valid_marker() {
+  local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
+  local start_empty="to start $service with an empty volume"
+  local -a markers
+  if ! find_markers "$path" markers; then
+    is_known_volume "$path" && ! may_be_empty "$path" || return 0
+    markers_of "$path" markers
+    die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
+      "not mounted or is a different one; nothing was changed. Mount it, or use $(init_option "$path") $start_empty"
+  elif ! read_marker "${markers[0]}"; then
+    die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
+      "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
+      "and write \`$deployment $service $host\` to the file"
+  fi
+
+  # Any earlier name of the deployment or the host counts, because a take-over does not touch the markers.
+  read -r marked_deployment marked_service marked_host <<<"$REPLY"
+  if [[ " ${owner_history[*]}" == *" $marked_deployment $marked_host "* ]]; then
+    is_ours=yes
+  fi
+  if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
+    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
+      "$marked_deployment; nothing was changed. To hand it over to $service, use $(quoted "--allow-data-change=$name")"
+  elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
+    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
+      "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
+      "or remove ${markers[*]} if the data is meant for $service on $host"
+  elif [[ ! -d $path ]] && ! may_be_empty "$path"; then
+    die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
+      "Restore it, or use $(init_option "$path") $start_empty"
+  fi
+}
+
+# write_markers PATH SERVICE GIVER: writes the markers, or updates them after a take-over. Those of a shared volume keep
+# naming the first service that used it, unless that is a GIVER.
+write_markers() {
+  local path=$1 writer=$2 giver=$3 file owner_name owner_host
+  local -a markers
+  read -r owner_name owner_host _ <<<"${owner_history[-1]}"
+  if [[ -z $giver ]] && find_markers "$path" markers && read_marker "${markers[0]}"; then
+    read -r _ writer _ <<<"$REPLY"
+  fi
+
+  mkdir -p -- "${path_of[disk_markers]}"
+  markers_of "$path" markers
+  for file in "${markers[@]}"; do
+    if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then
+      # A container must not be able to stop its own update by blocking the label.
+      write_volume_file "${file%/*}" "${file##*/}" "$owner_name $writer $owner_host" || [[ $file != "${markers[0]}" ]]
+    fi
+  done
+  remember_volume "$path"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/members.sh ==============================================================================================
 add_runtime_file service/members.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/paths common/project common/report common/this_host container/containers
-import container/definition container/settings docker/answers network/names service/begin
+import common/messages common/paths common/project common/report common/this_host docker/answers
+import service/begin service/containers service/definition service/names service/settings
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
 
@@ -1511,13 +4061,613 @@ run_members() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/mounts.sh ===============================================================================================
+add_runtime_file service/mounts.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The check `mount`: whether a running container has the directories that are at the paths of its volumes now.
+#
+# A container keeps the directory that it was started with, even if the host mounts or unmounts a disk there later.
+# Only the kernel is asked, so the image needs no program. Source: proc_pid_mountinfo(5).
+import common/lists common/outcomes common/paths docker/containers docker/volumes host/space
+import service/settings service/volumes
+
+readonly max_mounts=1000
+
+declare -gA mount_options=() # of the container's mounts and their file systems, by their paths below /proc/PID/root
+declare -gA file_id=()       # DEVICE:INODE, by path
+
+# check_mounts ID: checks each volume of an inspected, running container.
+check_mounts() {
+  local id=$1 process=$system_root/proc/${container[$1.pid]} number
+  local -A sources=()
+  for number in ${container[$id.all_mounts]}; do
+    if is_checked_mount "$id" "$number"; then
+      sources[$number]=${container[$id.mount.$number.source]}
+    fi
+  done
+  ((${#sources[@]} > 0)) && read_mount_options "$process" || return 0
+
+  if ! read_file_ids "${sources[@]}" "${!mount_options[@]}"; then
+    report_check "$service" mount '' "a disk of the container does not respond"
+  elif [[ -d $process/root/ ]]; then # the process may have exited in the meantime
+    for number in "${!sources[@]}"; do
+      check_mount "$id" "$number"
+    done
+  fi
+}
+
+# is_checked_mount ID NUMBER: tests for a declared directory or a local Docker volume. The directories of other drivers
+# need not be visible on the host, and a program replaces a file or a socket whenever it likes.
+is_checked_mount() {
+  local name=${container[$1.mount.$2.volume]} source=${container[$1.mount.$2.source]}
+  if [[ -n $name ]]; then
+    inspect_volumes "$name" && [[ ${docker_volume[$name.driver]} == local ]]
+  else
+    is_listed "$source" "${volume_storage[@]}" && [[ -d $source || ! -e $source ]]
+  fi
+}
+
+# read_mount_options PROCESS: sets `mount_options` from a directory of /proc. Fails if this user may not look into the
+# process, or if that has changed its root directory and therefore lists only some of its mounts.
+read_mount_options() {
+  local process=$1 target options rest
+  mount_options=()
+  [[ -d $process/root/ ]] || return 1
+  while read -r _ _ _ _ target options rest; do
+    printf -v target %b "${target//\\/\\0}" # a space is \040
+    mount_options["$process/root$target"]=,$options,${rest##* },
+  done < <(head -n "$max_mounts" -- "$process/mountinfo" 2>/dev/null)
+  [[ -n ${mount_options["$process/root/"]-} ]]
+}
+
+# read_file_ids PATH...: sets `file_id` for the paths that exist. Fails if a file system does not respond.
+read_file_ids() {
+  local entry status=0
+  file_id=()
+  while IFS= read -r -d '' entry; do
+    file_id[${entry#* }]=${entry%% *}
+  done < <(timeout --kill-after=1 "$disk_seconds" stat --dereference --printf='%d:%i %n\0' -- "$@" 2>/dev/null)
+  wait "$!" || status=$?
+  ((status <= 1))
+}
+
+# check_mount ID NUMBER: Docker resolves the links in the target, so any mount of the right directory counts.
+check_mount() {
+  local id=$1 number=$2 path message='' is_found='' is_writable=''
+  local source=${container[$1.mount.$2.source]} target=${container[$1.mount.$2.target]}
+  for path in "${!mount_options[@]}"; do
+    [[ ${file_id[$path]-} == "${file_id[$source]-missing}" ]] || continue
+    is_found=yes
+    if [[ ! ${mount_options[$path]} =~ ,(ro|emergency_ro), ]]; then # ext4 sets the latter after an error
+      is_writable=yes
+    fi
+  done
+
+  if [[ -z $is_found ]]; then
+    message="$target in the container is not $source on the host: a disk was mounted or unmounted, or the directory"
+    message+=" was replaced, after the container started; find out which one has the data before you restart $service"
+  elif [[ -z $is_writable && "${container[$id.mounts]} " == *" $number "* ]]; then
+    message="the disk of $source is read-only; look for its errors in the kernel's log"
+  fi
+  report_check "$service" mount "$source" "$message"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/names.sh ================================================================================================
+add_runtime_file service/names.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The host names that the service's container resolves.
+#
+# Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
+# mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
+import common/files common/lists common/messages common/paths docker/networks host/names
+import service/changes service/definition service/settings
+
+# names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
+# networking gets from its host. A name without an address gets no line.
+names_text() {
+  local entry at text='# Written by herdc.'
+  if ((${#joined_networks[@]} > 0)); then
+    text+=$'\n127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback'
+  fi
+  for entry in "$@"; do
+    at=${entry#*:}
+    [[ -n $at ]] || continue
+    if [[ $at == host-gateway ]]; then
+      at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
+    fi
+    text+=$'\n'"$at ${entry%%:*}"
+  done
+  REPLY=$text
+}
+
+# write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
+# stay, for a container that may be rolled back. The old address of a linked service never stays: it would hide the
+# container of a service that has moved to this host.
+write_names() {
+  if [[ -n $has_names_file ]]; then
+    write_names_file "$1" "${host_entries[@]}" "${linked_services[@]/%/:}"
+  fi
+}
+
+# write_names_file keep|replace NAME:[ADDRESS]...
+write_names_file() {
+  local others=$1 file=${path_of[names]/<service>/$service} text line
+  shift
+  names_text "$@"
+  text=$REPLY
+  if [[ $others == keep && -f $file ]]; then
+    own_names "$file"
+    while IFS= read -r line; do
+      if [[ $'\n'$text$'\n' != *$'\n'"$line"$'\n'* ]] && ! is_listed "${line#* }" "${@%%:*}"; then
+        text+=$'\n'$line
+      fi
+    done <<<"$REPLY"
+  fi
+  if ((${#joined_networks[@]} == 0)); then
+    text=$(with_host_names "$text")
+  fi
+
+  if ! has_contents "$file" "$text" || ! is_names_copy_intact "$service"; then
+    set_names "$service" "$text" || die "$failed" "cannot write $file"
+  fi
+}
+
+# Tests whether a container has changed its /etc/hosts.
+has_added_names() {
+  [[ -n $has_names_file && -f ${path_of[names]/<service>/$service} ]] && ! is_names_copy_unchanged "$service"
+}
+
+# Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
+reset_names_copy() {
+  if has_added_names; then
+    write_names_copy "$service" "$(<"${path_of[names]/<service>/$service}")" ||
+      log_error "cannot write to ${path_of[mounted_names]%/*}"
+  fi
+}
+
+# Adds the differences from the desired names to `changes`, as "/etc/hosts: -OLD LINE, +NEW LINE".
+find_names_drift() {
+  local present='' desired
+  [[ -n $has_names_file ]] || return 0
+  if [[ -f ${path_of[names]/<service>/$service} ]]; then
+    own_names "${path_of[names]/<service>/$service}"
+    present=$REPLY
+    if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
+      ! is_names_copy_intact "$service"; then
+      add_change "/etc/hosts: a line is missing or changed, or over $max_added_names_bytes bytes are added -> reset"
+    fi
+  fi
+  names_text "${host_entries[@]}"
+  desired=$REPLY
+  [[ $present != "$desired" ]] || return 0
+
+  add_change "/etc/hosts: $(comm -3 <(sort <<<"$present") <(sort <<<"$desired") |
+    sed '/^$/d; s/^\t/+/; t; s/^/-/' | paste -sd , - | sed 's/,/, /g')"
+}
+
+# print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
+print_name_flags() {
+  [[ -f ${path_of[names]/<service>/$1} ]] || return 0
+  own_names "${path_of[names]/<service>/$1}"
+  awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/network.sh ==============================================================================================
+add_runtime_file service/network.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The networks and the firewall rules of the service.
+#
+# On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
+# container's definition, so they change without a restart.
+import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks
+import host/firewall host/isolation host/networks host/ownership
+import service/changes service/definition service/isolation service/settings
+
+is_network_prepared=''
+
+# rules_file_of NAME: returns in REPLY the file with the rules of a service, or of its surge container.
+rules_file_of() { REPLY=$firewall_directory/$first_name.$1.rules; }
+
+# restrict ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT CLIENT...: prints the firewall rules for a port of the container.
+# The script's `restrictions` calls this. A CLIENT is a CIDR block or `cluster`.
+restrict() {
+  local at=${1#0.0.0.0} protocol=$2 port=$3 listen=$4 forwarded="4 -A HERD-FORWARD -p $2 -m conntrack"
+  local -a clients=("${@:5}")
+  if is_listed cluster "${clients[@]}"; then
+    find_cluster_blocks # so that the rules also work on a host whose /etc/hosts lacks the cluster
+    clients+=("${cluster_blocks[@]/#/cluster:}")
+  fi
+  if [[ ${flag_value[network]-} == host ]]; then
+    restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${clients[@]}"
+    return
+  fi
+
+  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${clients[@]}"
+  # Docker has already rewritten the destination, so only conntrack knows the published port.
+  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${clients[@]}"
+  # Docker also accepts packets that a neighbor routes directly to the container's address.
+  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
+}
+
+# admit_own_containers FLAG...: prints the rules that let containers reach a container with these flags at the address
+# of their host. Docker forwards a published port past the chain INPUT, except from the networks of that container.
+admit_own_containers() {
+  local port flag at network
+  for port in "${host_network_ports[@]/-/:}"; do
+    admit_containers "herd-$first_name" "-p ${port#*/} --dport ${port%/*}"
+  done
+  for flag in "$@"; do
+    [[ $flag =~ ^--publish=([0-9.]*):([0-9-]+):[0-9-]+/([a-z]+)$ ]] || continue
+    at=${BASH_REMATCH[1]#0.0.0.0} port="-p ${BASH_REMATCH[3]} --dport ${BASH_REMATCH[2]/-/:}"
+    for network in "${joined_networks[@]}"; do
+      if [[ $network == "herd-$first_name" || $network == "herd-${first_name}_own_"* ]]; then
+        admit_containers "$network" "${at:+-d $at }$port"
+      fi
+    done
+  done
+}
+
+print_service_rules() {
+  if has_restrictions; then
+    restrictions
+  fi
+  admit_own_containers "${flags[@]}"
+}
+
+# Returns the service's rules in REPLY. One with only private ports has none, and needs no subshell.
+find_service_rules() {
+  REPLY=''
+  if has_restrictions || [[ ${#host_network_ports[@]} != 0 || " ${flags[*]}" == *' --publish='* ]]; then
+    REPLY=$(print_service_rules)
+  fi
+}
+
+# --- Before and after a start ---
+
+require_external_networks() {
+  local entry
+  for entry in "${networks[@]}"; do
+    if [[ $entry == external:* ]] && ! network_id_of "${entry#*:}"; then
+      die "$could_not_run" "the external network ${entry#*:} does not exist on this host; nothing was changed." \
+        "Create it, or remove \`external\` from its declaration"
+    fi
+  done
+}
+
+# Creates the networks and loads the firewall rules, before any container of the service starts.
+prepare_network() {
+  local i rules
+  [[ -z $is_network_prepared ]] || return 0
+  require_external_networks
+  for i in "${!networks[@]}"; do
+    if [[ ${networks[i]} == external:* ]] || is_network_ready "${joined_networks[i]}"; then
+      continue
+    fi
+    with_network_lock create_network "${joined_networks[i]}" ||
+      die "$could_not_run" "failed to set up network ${joined_networks[i]}"
+  done
+
+  find_service_rules
+  rules=$REPLY
+  rules_file_of "$service"
+  if [[ -n $rules || -e $REPLY ]]; then
+    with_network_lock set_rules "$first_name.$service" "$rules" ||
+      die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+  fi
+  prepare_access || die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+  is_network_prepared=yes
+}
+
+# Unloads the previous rules, once the container that they protected cannot start again.
+commit_network() {
+  rules_file_of "$service"
+  if [[ -e $REPLY.old ]]; then
+    with_network_lock drop_rules "$REPLY.old" || die "$failed" "failed to unload the previous firewall rules"
+  fi
+  commit_access || die "$failed" "failed to unload the previous firewall rules"
+}
+
+# drop_rules_of NAME: unloads the rules of a service or a surge container that has been removed.
+drop_rules_of() {
+  local file
+  local -a files=("$firewall_directory/$first_name.$1"{,.access,.exempt}.rules{,.old})
+  for file in "${files[@]}"; do
+    if [[ -e $file ]]; then
+      with_network_lock drop_rules "${files[@]}"
+      return "$?"
+    fi
+  done
+}
+
+# alias_flags ARRAY_NAME FLAG...: fills an array with the flags of `docker network connect` for the aliases among FLAGs.
+alias_flags() {
+  local -n found_aliases=$1
+  local flag
+  found_aliases=()
+  for flag in "${@:2}"; do
+    if [[ $flag == --network-alias=* ]]; then
+      found_aliases+=("--alias=${flag#*=}")
+    fi
+  done
+}
+
+# connect_further_networks NAME FLAG...: connects a container that was created with the FLAGs to all networks but the
+# first. Before version 25, `docker create` accepts only one. An isolated container has them all from identity_flags.
+connect_further_networks() {
+  local name=$1 network
+  local -a aliases
+  [[ -z $is_isolated ]] || return 0
+  alias_flags aliases "${@:2}"
+  for network in "${joined_networks[@]:1}"; do
+    change_container network connect "${aliases[@]}" "$network" "$name" || return
+  done
+}
+
+# reconnect_networks ID: connects the service's existing container to each network that it has left or lost.
+reconnect_networks() {
+  local id=$1 network
+  local -a aliases
+  alias_flags aliases "${flags[@]}"
+  for network in "${joined_networks[@]}"; do
+    if ! is_on_network "$id" "$network"; then
+      docker network disconnect --force "$network" "$service" &>/dev/null || true
+      change_container network connect "${aliases[@]}" "$network" "$service" ||
+        die "$failed" "failed to connect $service to network $network"
+    fi
+  done
+}
+
+# --- Drift ---
+
+# find_network_drift ID: adds to `changes` each network that an inspected container lacks.
+find_network_drift() {
+  local network
+  for network in "${joined_networks[@]}"; do
+    if ! is_on_network "$1" "$network"; then
+      add_change "network $network: none -> connected"
+    fi
+  done
+}
+
+# find_client_change RULES: adds to `changes` how they change `allow_from` on this host. Fails if they do not.
+find_client_change() {
+  local present desired
+  rules_file_of "$service"
+  if [[ ! -e $REPLY.old ]] && has_contents "$REPLY" "$1"; then
+    return 1
+  fi
+  present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
+  desired=$(describe_rules "$1")
+  [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"
+}
+
+# Adds to `changes` the differences between the desired firewall rules and those on this host.
+find_firewall_drift() {
+  local rules
+  find_service_rules
+  rules=$REPLY
+  rules_file_of "$service"
+  if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
+    find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
+  fi
+  find_access_drift
+}
+
+# has_loaded_rules RULES: tests whether the service's rules and that of the cluster's network are in effect.
+has_loaded_rules() {
+  local network=herd-$first_name
+  if is_listed default "${networks[@]}" && network_id_of "$network"; then
+    network_rules "$network"
+    has_contents "$firewall_directory/$first_name.rules" "$REPLY" && firewall_is_active
+  elif [[ -n $1 ]]; then
+    firewall_is_active
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/options.sh ==============================================================================================
+add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The options that the scripts of services, jobs and groups share. main.sh has their help text.
+#
+# These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
+#
+#   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
+#   --keep-surge         Promote that container if possible, and otherwise do not remove it after the update.
+#   --end-surge          Only remove that container; with --kill, without an orderly stop.
+#   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
+#   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
+#   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
+#   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
+#   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
+#   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
+#   --test               Start the service as SERVICE.surge, where no client can reach it.
+#   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
+#   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
+#   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
+#   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
+import common/lists common/messages common/report common/this_host
+
+declare -gA options=(
+  # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
+  # break_lock, receive and test.
+  [mode]=up
+  [wait]=60 # in seconds
+  [gate_wait]=''
+  [restart]='' # the ID of a requested restart
+  [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
+  [trial]=''   # start, brief or judge
+  [receive]='' # the path in the container
+  [last_success]=''
+  [moving]=''
+  [claim]=''
+  [skip_test]=''
+  [start]=''
+  [kill]=''
+  [checks]=''
+  [require_peers]=''
+  [keep_surge]=''
+  [allow_init_change]=''
+  [rm]=''
+  [tty]=''
+)
+allowed_volumes=()      # from --allow-data-change
+empty_volumes=()        # from --init-volume
+skipped_gates=()        # from --skip-gate
+left_storage=()         # from --abandon
+restored_storage=()     # from --restoring
+hidden_storage=()       # from --hide
+dropped_mounts=()       # from --drop-mount
+discarded_containers=() # from --discard-changes
+further_args=()         # the words after `--`
+mode_option=''          # the option that has selected the mode
+
+declare -gA storage_names=() # the name of each volume in the source, by its directory or Docker volume
+
+# parse_options WORD...: sets the variables above, or exits.
+parse_options() {
+  local is_dry_run=''
+  while (($# > 0)); do
+    case $1 in
+      --help | -h)
+        options[mode]=help
+        return 0
+        ;;
+      --)
+        further_args=("${@:2}")
+        break
+        ;;
+      --wait)
+        parse_seconds wait --wait "${2-}"
+        shift
+        ;;
+      --dry-run) is_dry_run=yes ;;
+      *) parse_option "$1" ;;
+    esac
+    shift
+  done
+
+  if [[ -n $is_dry_run && ! ${options[mode]} =~ ^(status|print)$ ]]; then
+    options[mode]=plan
+  fi
+  # With --json, --dry-run and --status print the same report. Only the first one may compare newly delivered secrets.
+  if [[ -n $report_fd && ${options[mode]} == status ]]; then
+    unset HERD_SECRETS
+  fi
+  if [[ -n $report_fd && ${options[mode]} =~ ^(plan|status)$ ]]; then
+    options[mode]=describe
+  fi
+}
+
+# parse_option WORD: handles an option that consists of one word.
+parse_option() {
+  local value=${1#*=}
+  case $1 in
+    --status | --print | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --end-surge) select_mode end_surge "$1" ;;
+    --exec) select_mode execute "$1" ;;
+    --break-lock) select_mode break_lock "$1" ;;
+    --json) start_reports ;;
+    --wait=*) parse_seconds wait --wait "$value" ;;
+    --gate-wait=*) parse_seconds gate_wait --gate-wait "$value" ;;
+    --restart) options[restart]=$(date +%s%N) ;;
+    --restart=?*) options[restart]=$value ;;
+    --adopt) options[adopt]=yes ;;
+    --adopt=any) options[adopt]=any ;;
+    --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
+    --receive=/*)
+      select_mode receive "$1"
+      options[receive]=$value
+      ;;
+    --skip-test) options[skip_test]=yes ;;
+    --moving) options[moving]=yes ;;
+    --claim) options[claim]=yes ;;
+    --abandon=?*) left_storage+=("$value") ;;
+    --restoring=?*) restored_storage+=("$value") ;;
+    --hide=/*) hidden_storage+=("$value") ;;
+    --last-success=*) options[last_success]=$value ;;
+    --start) options[start]=yes ;;
+    --checks) options[checks]=yes ;;
+    --kill) options[kill]=yes ;;
+    --require-peers) options[require_peers]=yes ;;
+    --keep-surge) options[keep_surge]=yes ;;
+    --init-volume=?*) empty_volumes+=("$value") ;;
+    --skip-gate=?*) skipped_gates+=("$value") ;;
+    --skip-route-check=?*) ;; # deploy/scripts.sh runs that check
+    --init-volume | --skip-gate) die "$could_not_run" "$1 requires a name, as in $1=NAME" ;;
+    --allow-init-change) options[allow_init_change]=yes ;;
+    --rm) options[rm]=yes ;;
+    --tty) options[tty]=yes ;;
+    --allow-data-change=?*) allowed_volumes+=("$value") ;;
+    --drop-mount=?*) dropped_mounts+=("$value") ;;
+    --discard-changes=?*) discarded_containers+=("$value") ;;
+    *) die "$could_not_run" "unknown option $1; see --help" ;;
+  esac
+}
+
+# select_mode MODE OPTION: exits if another option has already selected a mode.
+select_mode() {
+  [[ ${mode_option:-$2} == "$2" ]] || die "$could_not_run" "$mode_option and $2 are mutually exclusive"
+  options[mode]=$1
+  mode_option=$2
+}
+
+# parse_seconds KEY OPTION VALUE: sets an element of `options`.
+parse_seconds() {
+  local key=$1 option=$2 value=$3
+  [[ $value =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "$option requires a number of seconds, got $value"
+  options[$key]=$((10#$value))
+}
+
+# name_storage STORAGE VOLUME: lets --init-volume refer to a directory or a Docker volume by its name in the source.
+name_storage() {
+  if [[ -n $1 && $2 != - ]]; then
+    storage_names[$1]=$2
+  fi
+}
+
+# init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
+init_option() { quoted "--init-volume=$host:${storage_names[$1]-$1}"; }
+
+# is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
+is_given_up() {
+  local -a names=("${empty_volumes[@]#"$host:"}")
+  is_listed "$1" "${names[@]}" || is_listed "${storage_names[$1]-$1}" "${names[@]}"
+}
+
+# may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
+may_be_empty() {
+  if ! is_given_up "$1"; then
+    is_listed "$1" "${restored_storage[@]}"
+  fi
+}
+
+# is_gate_skipped SERVICE
+is_gate_skipped() { is_listed "$1" "${skipped_gates[@]}"; }
+
+# Makes this run wait for the container's health as usual.
+forbid_trial() { options[trial]=''; }
+
+# Exits if there are words after `--`, unless they are the command of --exec.
+reject_further_args() {
+  if [[ ${#further_args[@]} != 0 && ${options[mode]} != execute ]]; then
+    die "$could_not_run" "unexpected words after --; see --help"
+  fi
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/outcomes.sh =============================================================================================
 add_runtime_file service/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/untrusted container/completion container/containers container/settings docker/answers
-import docker/checks docker/containers docker/volumes host/space inputs/secrets network/unreferenced volumes/contents
-import volumes/mounts volumes/volumes
+import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
+import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
+import service/completion service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -1583,12 +4733,104 @@ execute_check() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/peers.sh ================================================================================================
+add_runtime_file service/peers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The other hosts of the service. A member of an ensemble cannot become healthy while too many of them are down.
+import common/this_host common/waiting service/phase service/settings
+
+# The results of is_waiting_for_peers.
+reachable_count=0 # including this host
+missing_peers=()
+
+# Tests whether another host of the service is unreachable. Once this run has disturbed a running container, that is an
+# excuse only for a service with a gate; any other unhealthy container is rolled back.
+is_waiting_for_peers() {
+  local peer
+  reachable_count=0 missing_peers=()
+  [[ -n $ready_port ]] || return 1
+  if has_disturbed_service && ! has_gate; then
+    return 1
+  fi
+
+  for peer in "${hosts[@]}"; do
+    if accepts_connection 2 "$(address_of "$peer")" "$ready_port"; then
+      reachable_count=$((reachable_count + 1))
+    elif [[ $peer != "$host" ]]; then
+      missing_peers+=("$peer")
+    fi
+  done
+  ((${#missing_peers[@]} > 0))
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/phase.sh ================================================================================================
+add_runtime_file service/phase.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# How far this run has got, which decides what a rollback has to undo. up.sh advances it, and rollback.sh reads it.
+#
+#   unchanged    Nothing needs to be undone.
+#   approved     The gate allows the stop. Its lock is held, and other containers of an adoption may have been stopped.
+#   updating     The running container has received other limits or another restart policy.
+#   adding       The files are installed for the service's first container.
+#   starting     The files are installed for a container that had stopped.
+#   restarting   The running container is stopped and started with new files.
+#   reloading    The running container receives new files and a signal.
+#   replacing    The previous container is stopped or renamed to SERVICE.prev, and the new one is on trial.
+#   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
+#
+# The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
+import common/files common/paths service/settings
+
+phase=unchanged
+
+# begin_phase PHASE: a replacement, an adoption or a restart that this run has resumed stays the thing to undo.
+begin_phase() {
+  if ! has_disturbed_service; then
+    phase=$1
+  fi
+}
+
+# Ends the phase, after a commit or a rollback.
+end_phase() { phase=unchanged; }
+
+# Tests whether a new container is on trial, while the previous one is kept for a rollback.
+has_two_containers() { [[ $phase == replacing || $phase == adopting ]]; }
+
+# Tests whether this run has disturbed a container that was running.
+has_disturbed_service() { has_two_containers || [[ $phase == restarting || $phase == reloading ]]; }
+
+# --- The adoption file ---
+#
+# It exists during an adoption, and holds the restart policy of the unmanaged container.
+
+is_adoption_unfinished() { [[ -r ${path_of[adoption]/<service>/$service} ]]; }
+
+# begin_adoption RESTART_POLICY
+begin_adoption() {
+  make_state_directory state
+  write_durably "${path_of[adoption]/<service>/$service}" 0644 "$1"
+  begin_phase adopting
+}
+
+# Returns the restart policy of the unmanaged container in REPLY.
+adopted_restart_policy() {
+  REPLY=$(<"${path_of[adoption]/<service>/$service}")
+  REPLY=${REPLY:-always} # a power failure may have left the file empty
+}
+
+end_adoption() {
+  end_phase
+  rm -f -- "${path_of[adoption]/<service>/$service}"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/print.sh ================================================================================================
 add_runtime_file service/print.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host container/definition container/settings docker/images host/isolation
-import host/ownership network/isolation network/network volumes/anonymous_volumes volumes/volumes
+import common/messages common/this_host docker/images host/isolation host/ownership
+import service/anonymous_volumes service/definition service/isolation service/network service/settings service/volumes
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
 print_command() {
@@ -1696,9 +4938,9 @@ add_runtime_file service/recovery.sh <<'END_OF_RUNTIME_FILE'
 #                     old         A rollback was interrupted. Restore the old one.
 #
 # A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
-import common/messages container/completion container/containers container/limits container/options container/phase
-import container/settings docker/containers docker/flush host/removal inputs/inputs service/decision service/gate
-import service/rollback service/surge
+import common/messages docker/containers docker/flush host/removal
+import service/completion service/containers service/decision service/gate service/inputs service/limits
+import service/options service/phase service/rollback service/settings service/surge
 
 # Tests whether `recover` has anything to do.
 was_interrupted() {
@@ -1802,13 +5044,61 @@ recover_adoption() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/reload.sh ===============================================================================================
+add_runtime_file service/reload.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Making the running container load new files.
+import common/messages common/untrusted docker/answers docker/containers
+import service/containers service/secrets service/settings
+
+manual_steps=() # for the report
+
+# Sends the reload signal, and verifies the reload. Returns 2 if the signal cannot be sent, and 1 if the reload fails.
+reload_service() {
+  local id=${id_of[$service]} started output
+  # Before the signal, because Docker can restart a crashed process before `docker exec` returns.
+  reinspect_container "$id" || return 2
+  started=${container[$id.started]}
+  send_reload_signal || return 2
+
+  if ((${#config_verify[@]} == 0)); then
+    sleep "$settle_seconds" # without a verification command, the process only has to keep running
+    reinspect_container "$id" && is_running "$id" && [[ ${container[$id.started]} == "$started" ]] || return 1
+  elif ! output=$(container_message "$command_seconds" exec "$service" "${config_verify[@]}"); then
+    printf '%s\n' "$output" | hide_secrets | tail -n 10 | log_quoted
+    return 1
+  fi
+  forget_details "$id" # await_health must see the state after the reload
+}
+
+# `docker kill` is avoided because it disables the restart policy until the next start. The container's own user is
+# tried first, because root cannot signal the process if capabilities were dropped.
+send_reload_signal() {
+  # shellcheck disable=SC2016 # the shell in the container expands it
+  local -a words=("$service" /bin/sh -c 'kill -s "$1" 1' sh "${config_reload#SIG}")
+  container_message 30 exec "${words[@]}" >/dev/null || container_message 30 exec --user=0 "${words[@]}" | cat -v >&2
+}
+
+# Logs the manual steps that the verification command prints. A server that pulls other files than these from git does.
+show_manual_steps() {
+  local line
+  ((${#config_verify[@]} > 0)) || return 0
+  while IFS= read -r line; do
+    log "$line"
+    manual_steps+=("${line#*: }")
+  done < <(container_lines "$command_seconds" 'manual step: .*' exec "$service" "${config_verify[@]}" </dev/null |
+    accept_message)
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/removal.sh ==============================================================================================
 add_runtime_file service/removal.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Removing a service from this host. Its data is always kept.
-import common/files common/flush common/messages common/paths common/this_host container/containers container/definition
-import container/lock container/options container/settings docker/containers docker/flush host/inventory host/lifetimes
-import host/networks host/ownership host/removal host/timers network/network service/gate
+import common/files common/messages common/paths common/this_host docker/containers
+import host/inventory host/lifetimes host/networks host/ownership host/removal host/timers
+import service/containers service/definition service/gate service/lock service/network service/options
+import service/settings common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
 is_former_host() {
@@ -1916,8 +5206,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/reports.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The report about a service or a job; see docs/reference/host-reports.md.
-import common/report container/changes container/containers container/image container/settings docker/containers
-import docker/images inputs/reload volumes/data_guards
+import common/report docker/containers docker/images
+import service/changes service/containers service/data_guards service/image service/reload service/settings
 
 missing_images=() # the references of the service's images that this host lacks
 
@@ -1954,10 +5244,10 @@ END_OF_RUNTIME_FILE
 # ==== service/rollback.sh =============================================================================================
 add_runtime_file service/rollback.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Undoing a run that has failed or was interrupted by a signal. container/phase.sh tells what there is to undo.
-import common/messages common/this_host container/containers container/limits container/options container/phase
-import container/settings docker/client docker/containers docker/flush host/adoptions host/removal inputs/copies
-import inputs/inputs inputs/reload service/create service/gate service/health service/surge
+# Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
+import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
+import service/containers service/copies service/create service/gate service/health service/inputs service/limits
+import service/options service/phase service/reload service/settings service/surge
 
 # abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
 abort() {
@@ -2136,6 +5426,230 @@ roll_back_adoption() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/secrets.sh ==============================================================================================
+add_runtime_file service/secrets.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The values of the service's secrets.
+#
+# A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
+# variable, as at boot, the copy that an earlier run installed is used. copies.sh installs those.
+import common/lists common/messages common/paths common/templates docker/client docker/containers
+import service/definition service/settings
+
+# The results of read_secret_values.
+declare -gA secret_values=() # the variables that are or contain secrets
+full_args=()                 # `args`, with the secrets in them
+
+# secret_source NAME HOST_FILE: returns the file to read in REPLY. HOST_FILE is empty for a delivered secret.
+secret_source() {
+  local name=$1 host_file=$2
+  if [[ -n $host_file ]]; then
+    REPLY=$host_file
+  elif [[ -n ${HERD_SECRETS-} ]]; then
+    REPLY=$HERD_SECRETS/$name
+  elif [[ -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
+    # This comes first, because a `mount_as` may have the same name.
+    REPLY=${path_of['env-secrets']/<service>/$service}/$name
+  else
+    REPLY=${path_of[secrets]/<service>/$service}/$name
+  fi
+}
+
+# for_each_secret FUNCTION: calls FUNCTION KIND NAME HOST_FILE once for each secret. KIND is `secrets` for a mounted
+# one, and `env-secrets` for one in a variable or a template.
+for_each_secret() {
+  local callback=$1 i name
+  local -a seen=()
+  for i in "${!secret_names[@]}"; do
+    "$callback" secrets "${secret_names[i]}" "${secret_files[i]}"
+  done
+  for i in "${!secret_env[@]}"; do
+    name=${secret_env[i]#*=}
+    if ! is_listed "$name" "${seen[@]}"; then
+      seen+=("$name")
+      "$callback" env-secrets "$name" "${secret_env_files[i]}"
+    fi
+  done
+}
+
+# --- Variables and arguments ---
+
+# read_secret_values strict|lenient: sets `secret_values` and `full_args`. Exits if Docker cannot pass a value
+# unchanged. With `lenient`, a secret that has not been delivered is left out.
+read_secret_values() {
+  local strictness=$1 i flag variable name
+  secret_values=() full_args=("${args[@]}")
+  for i in "${assembled_args[@]}"; do
+    fill_secrets "${args[i]}" 'an argument' "$strictness"
+    full_args[i]=$REPLY
+  done
+  for flag in "${flags[@]}"; do
+    variable=${flag#--env=}
+    variable=${variable%%=*}
+    if [[ $flag == --env=* ]] && is_listed "$variable" "${assembled_env[@]}"; then
+      fill_secrets "${flag#*=*=}" "$variable" "$strictness"
+      set_secret_value "$variable" 'in a string' "$REPLY"
+    fi
+  done
+
+  for i in "${!secret_env[@]}"; do
+    variable=${secret_env[i]%%=*} name=${secret_env[i]#*=}
+    secret_source "$name" "${secret_env_files[i]}"
+    [[ -n $variable && -f $REPLY ]] || continue
+    read_secret "$REPLY" || die_of_secret_value "$variable" "$name" "it contains a NUL byte"
+    set_secret_value "$variable" "$name" "$REPLY"
+  done
+}
+
+# Empties `secret_values` and `full_args` for a user who cannot read the secrets, so that they are not compared.
+ignore_secret_values() {
+  secret_values=()
+  full_args=()
+}
+
+# set_secret_value VARIABLE SECRET VALUE
+set_secret_value() {
+  local variable=$1 name=$2 value=$3
+  # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
+  if [[ $value == *[![:print:][:space:]]* ]] && ! printf %s "$value" | iconv -f UTF-8 -t UTF-32 &>/dev/null; then
+    die_of_secret_value "$variable" "$name" "it is not valid UTF-8"
+  fi
+  if ! fits_env_file "$value" && is_client_variable "$variable"; then
+    die_of_secret_value "$variable" "$name" "it is not a single line, and the variable would affect the Docker client"
+  fi
+  secret_values[$variable]=$value
+}
+
+# die_of_secret_value VARIABLE SECRET REASON
+die_of_secret_value() {
+  die "$could_not_run" "secret $2 cannot be the value of $1: $3; list it in \`secrets\` and read it as a file"
+}
+
+# fits_env_file VALUE: the Docker client reads an environment file line by line, with a buffer of 64 KiB.
+fits_env_file() { [[ $1 != *[$'\r\n']* ]] && ((${#1} < 60000)); }
+
+# is_client_variable NAME: tests whether a variable changes the behavior of the Docker client.
+is_client_variable() {
+  case ${1^^} in
+    PATH | HOME | TMPDIR | LANG | LC_* | LD_* | XDG_* | DOCKER_* | SSL_CERT_* | *_PROXY | GODEBUG) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# create_with_secrets ARG...: runs `docker create` with the secret variables, and prints the container's ID. They must
+# not appear in its arguments, so they are passed in an environment file on a pipe. That format has no escapes, so a
+# value with several lines goes through the client's own environment instead.
+create_with_secrets() (
+  local variable errors status=0
+  local -a lines=() exported=()
+  for variable in "${!secret_values[@]}"; do
+    if fits_env_file "${secret_values[$variable]}"; then
+      lines+=("$variable=${secret_values[$variable]}")
+    else
+      lines+=("$variable")
+      exported+=("$variable=${secret_values[$variable]}")
+    fi
+  done
+  if ((${#lines[@]} > 0)); then
+    exec 3< <(printf '%s\n' "${lines[@]}")
+    set -- --env-file=/dev/fd/3 "$@"
+  fi
+  exec 4>&1
+  errors=$(
+    if ((${#exported[@]} > 0)); then
+      export "${exported[@]}" || exit
+    fi
+    exec docker create "$@" 2>&1 >&4
+  ) || status=$?
+  log_docker_errors "$errors"
+  return "$status"
+)
+
+# has_secret_values ID: tests whether an inspected container has the present value of each secret in a variable or an
+# argument. The values are compared directly, so that no label needs a hash of them.
+has_secret_values() {
+  local id=$1 variable
+  local -a present_args
+  if ((${#assembled_args[@]} > 0 && ${#full_args[@]} > 0)); then
+    container_arguments "$id" present_args
+    [[ ${present_args[*]@Q} == "${full_args[*]@Q}" ]] || return 1
+  fi
+  for variable in "${!secret_values[@]}"; do
+    [[ -n ${container[$id.env.$variable]+set} ]] || return 1
+    [[ ${container[$id.env.$variable]} == "${secret_values[$variable]}" ]] || return 1
+  done
+}
+
+# --- Templates ---
+
+# source_of_part NAME: returns in REPLY the file of a secret that occurs in a template.
+source_of_part() {
+  local i
+  REPLY=''
+  for i in "${!secret_env[@]}"; do
+    if [[ ${secret_env[i]} == "=$1" ]]; then
+      secret_source "$1" "${secret_env_files[i]}"
+    fi
+  done
+}
+
+# fill_secrets TEMPLATE SUBJECT strict|lenient: returns the completed string in REPLY. If a secret is unusable, `strict`
+# exits, and `lenient` returns the template, which then counts as a change.
+fill_secrets() {
+  local template=$1 subject=$2 strictness=$3
+  if ! fill_template "$template" source_of_part; then
+    [[ $strictness == lenient ]] || die "$could_not_run" "a secret in $subject contains a NUL byte"
+    REPLY=$template
+  fi
+}
+
+# print_filled_file FILE strict|lenient: prints a configuration file with its secrets.
+print_filled_file() {
+  local file=$1 text
+  IFS= read -r -d '' text <"$file" || true
+  fill_secrets "$text" "${file##*/}" "$2"
+  printf %s "$REPLY"
+}
+
+# --- Hiding secrets ---
+
+# Copies a container's output for display: replaces each line of a secret with [secret], and escapes non-printable
+# characters. Lines of fewer than four bytes, such as the braces of JSON, would match too much.
+hide_secrets() {
+  local line part format
+  local -a parts
+  mapfile -t parts < <(for_each_secret print_secret_versions)
+  if ((${#assembled_env[@]} + ${#assembled_args[@]} + ${#assembled_files[@]} > 0)); then
+    for part in "${parts[@]}"; do
+      for format in url json; do
+        escape_secret "$format" "$part"
+        parts+=("$REPLY")
+      done
+    done
+  fi
+  sort_longest_first parts # one may contain another
+
+  while IFS= read -r line || [[ -n $line ]]; do
+    for part in "${parts[@]}"; do
+      ((${#part} >= 4)) || continue
+      line=${line//"$part"/[secret]}
+    done
+    printf '%s\n' "$line"
+  done | cat -v
+}
+
+# print_secret_versions KIND NAME HOST_FILE: prints the new, the installed and the previous value of a secret.
+print_secret_versions() {
+  local kind=$1 name=$2 file
+  secret_source "$name" "$3"
+  for file in "$REPLY" "${path_of[$kind]/<service>/$service}"{,.prev}/"$name"; do
+    if [[ -f $file && -r $file ]]; then
+      cat -- "$file" && echo
+    fi
+  done
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/send_request.pl =========================================================================================
 add_runtime_file service/send_request.pl <<'END_OF_RUNTIME_FILE'
 # send_request.pl HTTP|TCP ADDRESS PORT TIMEOUT_MS HOST PATH: sends one health check. If it fails, prints the reason.
@@ -2185,14 +5699,118 @@ $line =~ s/\r?\n.*|\0//gs;
 $line =~ m{\AHTTP/1\.[01] [23][0-9][0-9]} or fail("GET $path returned \"$line\"");
 END_OF_RUNTIME_FILE
 
+# ==== service/settings.sh =============================================================================================
+add_runtime_file service/settings.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The values and the functions that the script of a service or a job provides, with their defaults.
+
+service=''        # the name of the service and of its container
+job=''            # once, scheduled or manual; empty for a service
+hosts=()          # the hosts that run it
+former_hosts=()   # the hosts that were removed from it
+ready_port=''     # the port that accepts connections once the service is up; may be empty
+settle_seconds=3  # the uptime after which a container without a health check counts as healthy
+shares_volumes='' # `yes` if its surge container may write to the same volumes
+completes=''      # `yes` if it runs once, so that it may exit with status 0
+networks=()       # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
+init_env=()       # the variables that the image reads only when it initializes its data
+
+guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
+
+# "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
+external_init_env=()
+
+# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+password_change='' # the command in the container that changes a password
+
+# "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
+# project. CONTAINER is a name or PROJECT/SERVICE.
+adopts=()
+
+# What herd.lock records about the image. Each may be empty.
+recorded_id=''
+recorded_digest=''
+recorded_ids='' # the IDs for all architectures, if the hosts have several
+
+# The configuration files.
+config_files=()     # files and directories/ below the generated directory; {host} stands for the host's name
+config_directory='' # their directory in the container; empty for the root directory
+config_mounts=('')  # the paths below config_directory that are mounted; by default the directory itself
+config_validate=()  # the command that validates the files in a temporary container
+config_verify=()    # the command that verifies a reload in the running container
+config_reload=''    # the signal that reloads the files
+
+# The secrets that are mounted as /run/secrets/NAME, and the source of each: a file on this host, or the empty string if
+# a deployment delivers it.
+secret_names=()
+secret_files=()
+startup_secrets=() # the names of those that `config_reload` does not reload
+
+declare -gA secret_setting=() # ${secret_setting[NAME.FIELD]} for the fields `mount_as`, `owner` and `mode`
+
+# secret_file NAME FIELD=VALUE...: sets those for a mounted secret.
+secret_file() {
+  local setting
+  for setting in "${@:2}"; do
+    secret_setting[$1.${setting%%=*}]=${setting#*=}
+  done
+}
+
+# The strings that contain secrets; see common/templates.sh.
+assembled_env=()   # names of variables
+assembled_args=()  # indices of arguments
+assembled_files=() # names of configuration files
+
+# The rolling-update gate; see gate.sh.
+gate=() # the command and its first arguments; empty if there is no gate
+gate_image=''
+gate_id=''
+gate_digest=''
+leader_check=() # the command that succeeds in the container of the leader; may be empty
+
+# `definition` sets these for the host that `at_host` has selected.
+run_command=()      # `docker run`, flags of the form --NAME=VALUE, the image, and its arguments
+health_command=''   # a health check without a shell, as a JSON array; see docker/exec_check.sh
+host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts; see names.sh
+linked_services=()  # the services whose names the container resolves, with or without such an entry
+host_name_groups=() # the groups in hosts.conf whose hosts are added to those
+secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
+secret_env_files=() # their sources, as in `secret_files`
+
+host_network_ports=() # FIRST[-LAST]/PROTOCOL for each port that it opens directly on the host
+definition() { :; }
+
+# Calls `directory` or `named_volume` for each volume; see volumes.sh.
+directories() { :; }
+
+# A script that has ports with `allow_from` defines `restrictions`, which calls `restrict` for each; see network.sh.
+has_restrictions() { declare -F restrictions >/dev/null; }
+
+drift_check=() # its timeout in seconds, and then its command
+
+# Calls `run_check` for each entry of `checks`; see outcomes.sh.
+declared_checks() { :; }
+
+has_gate() { ((${#gate[@]} > 0)); }
+
+# set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.
+set_gate() {
+  gate_image=$1
+  gate_id=$2
+  gate_digest=$3
+  gate=("${@:4}")
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/status.sh ===============================================================================================
 add_runtime_file service/status.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted container/adoptable container/changes
-import container/completion container/containers container/options container/phase container/settings container/stop
-import docker/containers host/inventory service/blockers service/decision service/gate service/health service/outcomes
-import service/recovery service/reports volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
+import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
+import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
+import service/reports service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -2335,6 +5953,50 @@ report_container() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/stop.sh =================================================================================================
+add_runtime_file service/stop.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
+# marker file makes every version of the service's script refuse to, until one is run with --start.
+import common/messages common/paths docker/containers host/records
+import service/containers service/lock service/options service/settings
+
+is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
+
+# Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
+keep_stopped() {
+  local role
+  lock_service
+  read_service_containers
+  if ! exists "$service" && ! exists "$service.prev"; then
+    die "$could_not_run" "$service has no container on this host"
+  fi
+  write_record "${path_of[kept_stopped]/<service>/$service}"
+
+  for role in "${!id_of[@]}"; do # an unfinished update has several
+    is_managed "${id_of[$role]}" || continue
+    { change_container update --restart=no "${id_of[$role]}" && change_container stop "${id_of[$role]}"; } ||
+      die "$failed" "failed to stop $role"
+  done
+  log "stopped"
+}
+
+# Exits if the service must stay stopped. At boot, that is no failure.
+refuse_if_kept_stopped() {
+  local word
+  [[ -z ${options[start]} ]] && is_kept_stopped || return 0
+  if [[ -n ${HERD_BOOT-} ]]; then
+    log "skipped, because it was stopped on request"
+    exit "$converged"
+  fi
+  word=$(quoted "$service")
+  die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
+    "run \`herdc start $word\` or \`herdc deploy --start $word\`, or deploy other services with --only")"
+}
+
+forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }
+END_OF_RUNTIME_FILE
+
 # ==== service/surge.sh ================================================================================================
 add_runtime_file service/surge.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -2346,10 +6008,10 @@ add_runtime_file service/surge.sh <<'END_OF_RUNTIME_FILE'
 #
 # If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
 # while it runs, so the new version starts only once.
-import common/messages common/paths common/report common/this_host container/containers container/definition
-import container/description container/lock container/options container/phase container/settings docker/containers
-import docker/flush host/firewall host/inventory host/ownership host/removal inputs/copies network/names network/network
-import service/begin service/create service/decision service/health volumes/anonymous_volumes
+import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
+import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
+import service/copies service/create service/decision service/definition service/description service/health
+import service/lock service/names service/network service/options service/phase service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
@@ -2545,16 +6207,132 @@ demote() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/unowned_volumes.sh ======================================================================================
+add_runtime_file service/unowned_volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
+# cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
+import common/files common/messages common/paths host/data host/storage service/image
+
+readonly unowned_list=${path_of[unowned_volumes]}
+
+# note_unowned_volume STORAGE
+note_unowned_volume() {
+  { mkdir -p -- "${unowned_list%/*}" && printf '%s\n' "$1" >>"$unowned_list"; } ||
+    die "$failed" "cannot write $unowned_list"
+}
+
+# own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.
+own_noted_volume() {
+  local storage=$1 uid others
+  grep -qsxF -- "$storage" "$unowned_list" || return 0
+  if ! has_files "$storage"; then
+    uid=$(container_uid) || exit "$could_not_run"
+    directory_of "$storage"
+    chown -- "$uid:0" "$REPLY" || die "$failed" "cannot change the owner of $storage"
+  fi
+  others=$(grep -vxF -- "$storage" "$unowned_list") || true
+  write_durably "$unowned_list" 0644 "$others" || die "$failed" "cannot write $unowned_list"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/unreferenced.sh =========================================================================================
+add_runtime_file service/unreferenced.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Reporting the connections that the service's container has tried, but that its source does not reference.
+import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
+import host/inventory host/isolation host/ownership service/settings
+
+readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
+
+# Reports each of them with the line that would allow it. Only root can read the kernel's tables.
+report_unreferenced_connections() {
+  local table ip port
+  local -a tables
+  [[ -n $is_isolated ]] || return 0
+  load_isolation
+  load_reported_addresses
+  mapfile -t tables < <(grep -osE 'herd-[0-9a-f]+-(tcp|udp)' "$firewall_directory/$first_name.$service.access.rules")
+  for table in "${tables[@]}"; do
+    # A line is "SECONDS_LEFT 0.0.0.0:0->ADDRESS:PORT ...". Source: dl_seq_real_show in Linux's xt_hashlimit.c.
+    while IFS=: read -r ip port; do
+      report_connection "${table##*-}" "$ip" "$port"
+    done < <(sort -rn "$system_root/proc/net/ipt_hashlimit/$table" 2>/dev/null |
+      sed -En "1,${max_reported_connections}s/.*->([0-9.]+:[0-9]+) .*/\\1/p" | sort -V)
+  done
+}
+
+# report_connection PROTOCOL ADDRESS PORT
+report_connection() {
+  local protocol=$1 ip=$2 port=$3 target=$2 hint='no service has this address'
+  if service_with_address "$ip" || service_on_host_port "$protocol" "$ip" "$port"; then
+    target=$REPLY
+    hint=${link_of[$target]:+links = [${link_of[$target]}]}
+  elif is_cluster_address "$ip"; then
+    hint="host_links = [$port]"
+  elif is_link_local "$ip" || [[ " ${reported_addresses[*]} " == *" $ip "* ]]; then
+    hint="host_links = [\"$ip:$port\"]"
+  fi
+  if [[ $protocol == udp ]]; then
+    port+=/udp
+  fi
+  report_note "$service" connection "$target:$port" "${hint:-it accepts no connections}"
+}
+
+# service_with_address ADDRESS: returns in REPLY the service whose container has this address now. Fails if none has.
+service_with_address() {
+  local id entry
+  inspect_containers "${!service_of[@]}" 2>/dev/null || true
+  for id in "${!service_of[@]}"; do
+    for entry in ${container[$id.networks]-}; do
+      if [[ ${container[$id.ip.${entry%=*}]} == "$1" ]]; then
+        REPLY=${service_of[$id]}
+        return 0
+      fi
+    done
+  done
+  return 1
+}
+
+# service_on_host_port PROTOCOL ADDRESS PORT: returns in REPLY the service that has this port of a host. Fails if none
+# has.
+service_on_host_port() {
+  local wanted=$1 ip=$2 port=$3 name protocol ports place
+  for name in "${!sockets_of[@]}"; do
+    [[ -n ${link_of[${name%:*}]-} ]] || continue
+    while read -r protocol ports place; do
+      if [[ $protocol == "$wanted" ]] && ((${ports%:*} <= port && port <= ${ports#*:})) && is_at "$ip" "$place"; then
+        REPLY=${name%:*}
+        return 0
+      fi
+    done <<<"${sockets_of[$name]}"
+  done
+  return 1
+}
+
+# is_at ADDRESS PLACE: tests whether a PLACE of a destination includes an address of a host.
+is_at() {
+  case $2 in
+    container:*) return 1 ;;
+    local:*) has_address "$1" && is_host_at "$host" "$2" ;;
+    *) is_in_blocks "$1" "$2" ;;
+  esac
+}
+
+# is_cluster_address ADDRESS
+is_cluster_address() { is_in_blocks "$1" "${isolated_blocks[@]}" || has_address "$1"; }
+END_OF_RUNTIME_FILE
+
 # ==== service/up.sh ===================================================================================================
 add_runtime_file service/up.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/report common/waiting container/containers container/definition
-import container/image container/limits container/options container/peers container/phase container/settings
-import container/stop docker/containers docker/flush host/adoptions host/removal host/timers inputs/copies inputs/inputs
-import inputs/reload network/names network/network service/begin service/create service/decision service/gate
-import service/health service/outcomes service/recovery service/reports service/rollback service/surge
-import volumes/anonymous_volumes volumes/contents volumes/data_guards volumes/volumes
+import common/messages common/paths common/report common/waiting docker/containers docker/flush host/adoptions
+import host/removal host/timers service/contents
+import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
+import service/decision service/definition service/gate service/health service/image service/inputs service/limits
+import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
+import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
 
 up() {
   if has_gate; then
@@ -2886,5 +6664,451 @@ remove_previous() {
     remove_container "$service.failed" || true
   fi
   remove_container "$service.prev" || die "$failed" "cannot remove $service.prev" # last, so that its log is the newest
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes.sh ==============================================================================================
+add_runtime_file service/volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
+# The owner and the mode of an existing directory never change.
+import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes
+import host/data host/markers host/ownership host/records host/volume_files
+import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
+import service/options service/settings service/unowned_volumes
+
+# The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
+#
+#   type          directory, file, socket or named
+#   name          its name in the source; `-` if it holds no data
+#   owner, mode   for a new one; the mode is 0755 if the compiler does not know the container's user
+#   is_writable   `yes` unless it is mounted read-only
+#   is_exclusive  `yes` unless containers from outside the deployment may write to it
+#   is_transient  `yes` if it may become empty in normal operation
+#   is_replicated `yes` if the other instances of the service can fill it again
+#   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
+#   giver         the other service that its marker names, if --allow-data-change hands it over
+#   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
+#   mount_point   where its disk must be mounted; may be empty
+#   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
+#   data_path     the directory that gets a guard if it is on a data disk; may be empty
+volume_storage=()
+declare -gA volume=()
+
+declare -gA writable_volumes=() # the `name` of each volume that the service writes to, by its storage
+
+# directory PATH UID:GID MODE [NOTE...]: declares a volume. The script's `directories` calls this.
+directory() { declare_volume directory "$@"; }
+
+# named_volume NAME UID:GID MODE [NOTE...]: does the same for a Docker volume.
+named_volume() { declare_volume named "$@"; }
+
+# declare_volume TYPE STORAGE UID:GID MODE [NOTE...]
+declare_volume() {
+  local storage=$2 index=${#volume_storage[@]} note key
+  local -A fields=(
+    [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
+    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
+    [is_transient]='' [is_replicated]=''
+  )
+  for note in "${@:5}"; do
+    case $note in
+      file | socket) fields[type]=$note ;;
+      volume=*) fields[name]=${note#*=} ;;
+      read-only) fields[is_writable]='' ;;
+      other-writers) fields[is_exclusive]='' ;;
+      transient | replicated) fields[is_$note]=yes ;;
+      shared=*) fields[writers]=${note#*=} ;;
+      previous=*) fields[previous]=${note#*=} ;;
+      mounted=*) fields[mount_point]=${note#*=} ;;
+      driver=*) fields[driver]=${note#*=} ;;
+      option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
+    esac
+  done
+  # Without `requires_mount`, a read-only directory may belong to the system, such as /sys.
+  if [[ ${fields[type]} == directory && (${fields[name]} != - || -n ${fields[mount_point]}) ]]; then
+    fields[data_path]=$storage
+  elif [[ ${fields[name]} != - && ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind ]] &&
+    [[ ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
+    fields[data_path]=${BASH_REMATCH[1]}
+  fi
+
+  volume_storage+=("$storage")
+  name_storage "$storage" "${fields[name]}"
+  name_storage "${fields[data_path]}" "${fields[name]}"
+  for key in "${!fields[@]}"; do
+    volume[$index.$key]=${fields[$key]}
+  done
+  if [[ -n ${fields[is_writable]} ]]; then
+    writable_volumes[$storage]=${fields[name]}
+  fi
+}
+
+# Sets the variables above from the script.
+load_volumes() {
+  volume_storage=() volume=() writable_volumes=()
+  directories
+}
+
+# is_exclusive_volume INDEX: tests for a directory or a Docker volume that the service writes to, and no stranger may.
+is_exclusive_volume() {
+  [[ -n ${volume[$1.is_writable]} && -n ${volume[$1.is_exclusive]} && ${volume[$1.type]} != file ]]
+}
+
+# exclusive_storage ARRAY_NAME: fills an array with the directories and Docker volumes that no stranger may write to.
+exclusive_storage() {
+  local -n found=$1
+  local i
+  found=()
+  for i in "${!volume_storage[@]}"; do
+    if is_exclusive_volume "$i"; then
+      found+=("${volume_storage[i]}")
+    fi
+  done
+}
+
+# --- Guards ---
+
+# data_paths ARRAY_NAME: fills an array with the `data_path` of the volumes, without duplicates.
+data_paths() {
+  local -n found_paths=$1
+  local i
+  found_paths=()
+  for i in "${!volume_storage[@]}"; do
+    is_listed "${volume[$i.data_path]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.data_path]}")
+  done
+}
+
+# guard_flags ARRAY_NAME: appends the mounts of the guards that have been written. The source is a quoted field of CSV.
+guard_flags() {
+  local -n guarded_flags=$1
+  local path target
+  local -a paths
+  local -A sources
+  data_paths paths
+  for path in "${paths[@]}"; do
+    was_guarded "$path" || continue
+    guard_mounts sources
+    for target in "${!sources[@]}"; do
+      guarded_flags+=("--mount=type=bind,\"source=${sources[$target]//\"/\"\"}\",target=$target,readonly")
+    done
+  done
+}
+
+# find_unguarded_path ID: returns in REPLY a directory whose guard an inspected container lacks. Fails if there is none.
+find_unguarded_path() {
+  local id=$1 path number target
+  local -a paths
+  local -A sources mounted=()
+  for number in ${container[$id.guards]}; do
+    mounted[${container[$id.mount.$number.target]}]=${container[$id.mount.$number.source]}
+  done
+  data_paths paths
+  for path in "${paths[@]}"; do
+    needs_guard "$path" || continue
+    guard_mounts sources
+    for target in "${!sources[@]}"; do
+      if [[ ${mounted[$target]-} != "${sources[$target]}" ]]; then
+        REPLY=$path
+        return 0
+      fi
+    done
+  done
+  return 1
+}
+
+# --- Checking ---
+
+# Exits unless each volume can be used or created. Changes nothing.
+check_declared_volumes() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if [[ ${volume[$i.type]} == named ]]; then
+      check_named_volume "$i"
+    else
+      check_host_path "$i"
+    fi
+    check_data_path "$i"
+  done
+}
+
+# check_data_path INDEX: the marker of a writable directory on a data disk has already identified that disk.
+check_data_path() {
+  local path=${volume[$1.data_path]}
+  if [[ ${volume[$1.type]} == directory && -n ${volume[$1.is_writable]} ]] && is_on_data_disk "$path"; then
+    return 0
+  elif [[ -n $path ]]; then
+    require_guard "$path"
+  elif [[ ${volume[$1.type]} == directory ]]; then
+    require_guard "${volume_storage[$1]}" # it has one if another service writes to it, as for a backup
+  fi
+}
+
+# check_host_path INDEX
+check_host_path() {
+  local i=$1 path=${volume_storage[$1]} type=${volume[$1.type]} mount_point=${volume[$1.mount_point]}
+  local writers=${volume[$1.writers]},$service
+  require_no_escape "$path"
+  if [[ -n $mount_point ]] && ! mountpoint -q -- "$mount_point"; then
+    die "$could_not_run" "no disk is mounted at $mount_point, which volume $path requires; nothing was changed." \
+      "Mount the disk and $run_again"
+  elif [[ ($type == file && ! -f $path) || ($type == socket && ! -S $path) ]]; then
+    die "$could_not_run" "the $type $path does not exist on this host; nothing was changed"
+  elif is_single_file "$i"; then
+    return 0 # it needs no marker, because it is never created
+  elif [[ ! -d $path && (-e $path || -L $path) ]]; then
+    die "$could_not_run" "$path exists and is not a directory; for a file or a socket, set the volume's \`type\`"
+  fi
+  [[ -n ${volume[$i.is_writable]} ]] || return 0
+
+  require_no_overlap "$path"
+  if is_listed "${volume[$i.name]}" "${allowed_volumes[@]}" && find_other_writer "$path" "$writers"; then
+    writers+=,$REPLY
+    if [[ -z $job ]]; then # a job only shares it with the service that takes it
+      volume[$i.giver]=$REPLY
+    fi
+  fi
+  require_valid_marker "$path" "$writers" "${volume[$i.name]}"
+  if [[ -n $may_adopt && -d $path ]] && ! is_used_by_same_user "$path"; then
+    require_write_access "$path" "${volume[$i.owner]}"
+  fi
+}
+
+# is_single_file INDEX: a read-only file or socket need not be declared as one. Sockets are always read-only.
+is_single_file() {
+  local path=${volume_storage[$1]}
+  [[ ${volume[$1.type]} == file || (-z ${volume[$1.is_writable]} && (-f $path || -S $path)) ]]
+}
+
+# is_used_by_same_user PATH: tests whether the present container mounts a directory for writing, as the service's user.
+is_used_by_same_user() {
+  local path=$1 id=${id_of[$service]-} number
+  [[ -n $id ]] && inspect_containers "$id" || return 1
+  [[ ${container[$id.user]-} == "${flag_value[user]:-${image_details[$image_id.user]-}}" ]] || return 1
+  for number in ${container[$id.mounts]}; do
+    if is_same_storage "${container[$id.mount.$number.source]}" "$path"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# require_write_access PATH UID:GID: exits if that user cannot create files in a directory with adopted data. Manually
+# started containers often write as root, unlike the service.
+require_write_access() {
+  local path=$1 user=$2 owner group mode permissions
+  read -r owner group mode < <(stat --dereference --format '%u %g %a' -- "$path")
+  if [[ ${user%:*} == 0 || ${user%:*} == "$owner" ]]; then
+    return 0
+  elif [[ ${user#*:} == "$group" ]] || is_listed "--group-add=$group" "${flags[@]}"; then
+    permissions=$((8#$mode >> 3))
+  else
+    permissions=$((8#$mode))
+  fi
+  (((permissions & 3) == 3)) ||
+    die "$could_not_run" "$path is owned by user $owner, but $service runs as user ${user%:*}, who cannot write" \
+      "to it; nothing was changed. Run chown -R $user $path, then $run_again"
+}
+
+# require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
+require_no_overlap() {
+  local path=$1 file other ours theirs
+  local -a markers volume_records
+  if recorded_volume_name "$service" "$path"; then
+    return 0
+  fi
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
+    ours=$(realpath --canonicalize-missing -- "$path")
+    while read -r _ other; do
+      [[ $other == /* ]] || continue
+      theirs=$(realpath --canonicalize-missing -- "$other")
+      paths_overlap "$ours" "$theirs" || continue
+      find_markers "$other" markers || continue
+      file=${file#"$owners"/}
+      die "$could_not_run" "$path overlaps with the data of service ${file##*/} of ${file%%/*} in $other;" \
+        "nothing was changed. Use another path, or remove ${markers[*]} if that data is no longer used"
+    done <"$file"
+  done
+}
+
+# check_named_volume INDEX
+check_named_volume() {
+  local i=$1 name=${volume_storage[$1]} driver=${volume[$1.driver]} wanted_options=${volume[$1.options]//$'\n'/ }
+  if ! inspect_volumes "$name"; then
+    # Only a plain local volume holds its data itself. Any other one can be created again.
+    if is_known_volume "$name" && ! may_be_empty "$name" && [[ $driver == local && -z $wanted_options ]]; then
+      die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
+        "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
+    fi
+    return 0
+  fi
+
+  # Docker would ignore the difference, and the service would stay on the previous storage.
+  if [[ ${docker_volume[$name.driver]%:latest} != "${driver%:latest}" ]] ||
+    [[ -n $wanted_options && ${docker_volume[$name.options]} != "$wanted_options" ]]; then
+    die "$could_not_run" "the Docker volume $name exists with another driver or other options" \
+      "(see \`docker volume inspect $(quoted "$name")\`); nothing was changed." \
+      "Restore them in the source, or give the volume another name"
+  fi
+  if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} ]]; then
+    require_own_volume "$name"
+  fi
+}
+
+# require_own_volume NAME: exits if a Docker volume that is new to the service holds the data of another deployment.
+require_own_volume() {
+  local name=$1 file other
+  local -a volume_records
+  if is_known_volume "$name"; then
+    return 0
+  fi
+  list_files volume_records volumes
+  for file in "${volume_records[@]}"; do
+    [[ -f $file && $file != "${path_of[records]}"/* ]] || continue
+    while read -r _ other; do
+      [[ $other != "$name" ]] ||
+        die "$could_not_run" "the Docker volume $name holds data of another deployment, according to $file;" \
+          "nothing was changed. Give the volume another name, or set \`shared = true\`"
+    done <"$file"
+  done
+}
+
+# --- Creating ---
+
+# is_missing_volume INDEX
+is_missing_volume() {
+  if [[ ${volume[$1.type]} == named ]]; then
+    ! inspect_volumes "${volume_storage[$1]}"
+  else
+    [[ ! -e ${volume_storage[$1]} ]]
+  fi
+}
+
+# Logs what create_volumes would create.
+log_missing_volumes() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    is_missing_volume "$i" || continue
+    if [[ ${volume[$i.type]} == named ]]; then
+      log "add: the Docker volume ${volume_storage[i]}"
+    else
+      log "add: the directory ${volume_storage[i]}"
+    fi
+  done
+}
+
+# Claims the service, and then records, creates, marks and guards its volumes. They must have been checked.
+create_volumes() {
+  local i path
+  local -a paths
+  claim "$service"
+  record_volumes keep_names
+  for i in "${!volume_storage[@]}"; do
+    if is_missing_volume "$i"; then
+      create_volume "$i"
+    fi
+    [[ -n ${volume[$i.is_writable]} ]] || continue
+    case ${volume[$i.type]} in
+      named) remember_volume "${volume_storage[i]}" ;;
+      directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" "${volume[$i.giver]}" ;;
+    esac
+    if belongs_to_image_user "$i"; then
+      own_noted_volume "${volume_storage[i]}"
+    fi
+  done
+  data_paths paths
+  for path in "${paths[@]}"; do
+    write_guard "$path"
+  done
+}
+
+# first_writer INDEX: prints the name for a new marker. A job names the volume's main writer, so that the marker stays
+# valid when the job is deleted.
+first_writer() {
+  if [[ -n $job ]]; then
+    echo "${volume[$1.writers]%%,*}"
+  else
+    echo "$service"
+  fi
+}
+
+# belongs_to_image_user INDEX: tests whether a new volume should belong to a user that only the image knows. A job must
+# not take a volume from the service that shares it.
+belongs_to_image_user() {
+  local i=$1
+  [[ ${volume[$i.mode]} == 0755 && -n ${volume[$i.is_writable]} ]] || return 1
+  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+}
+
+# create_volume INDEX
+create_volume() {
+  local i=$1 storage=${volume_storage[$1]} owner=${volume[$1.owner]}
+  if belongs_to_image_user "$i"; then
+    owner=$(container_uid):0 || exit "$could_not_run"
+  elif [[ ${volume[$i.mode]} == 0755 && ${#guarded_volumes[@]} != 0 && -z ${volume[$i.options]} ]]; then
+    note_unowned_volume "$storage"
+  fi
+  if [[ ${volume[$i.type]} == named ]]; then
+    create_docker_volume "$storage" "$owner" "${volume[$i.driver]}" "${volume[$i.options]}"
+    log "created the Docker volume $storage"
+  else
+    create_directory "$storage" "$owner" "${volume[$i.mode]}"
+    log "created the directory $storage"
+  fi
+}
+
+# create_directory PATH UID:GID MODE: uses a temporary name, so that an interrupted run cannot leave the wrong owner.
+create_directory() {
+  local path=$1 temporary=$1.herd-new
+  mkdir -p -- "${path%/*}/"
+  rm -rf -- "$temporary"
+  mkdir -m "$3" -- "$temporary"
+  chown -- "$2" "$temporary"
+  mv -T -- "$temporary" "$path"
+  sync -- "${path%/*}/" # the barriers of a script leave out the data disks
+}
+
+# create_docker_volume NAME UID:GID DRIVER OPTIONS: if the image has a directory at the mount point, Docker later copies
+# its files and its owner to the empty volume.
+create_docker_volume() {
+  local name=$1 owner=$2 driver=$3
+  local -a option_flags=()
+  if [[ -n $4 ]]; then
+    mapfile -t option_flags <<<"$4"
+  fi
+  { docker_quiet volume create --driver="$driver" "${option_flags[@]}" "$name" && inspect_volumes "$name"; } ||
+    die "$failed" "failed to create the Docker volume $name"
+  if [[ $driver == local && ${#option_flags[@]} == 0 ]]; then
+    chown -- "$owner" "${docker_volume[$name.mountpoint]}"
+  fi
+}
+
+# record_volumes keep_names|rename: adds the writable volumes to the host's records. Known storage keeps its name until
+# no rollback is possible.
+record_volumes() {
+  local renaming=$1 file=${path_of[volumes]/<service>/$service} name storage has_changed=''
+  local -A names=()
+  local -a lines=()
+  if [[ -f $file ]]; then
+    while read -r name storage; do
+      [[ -n $storage ]] || continue
+      names[$storage]=$name
+    done <"$file"
+  fi
+
+  for storage in "${!writable_volumes[@]}"; do
+    name=${writable_volumes[$storage]}
+    if [[ -z ${names[$storage]-} || ($renaming == rename && ${names[$storage]} != "$name") ]]; then
+      names[$storage]=$name
+      has_changed=yes
+    fi
+  done
+  [[ -n $has_changed ]] || return 0
+  for storage in "${!names[@]}"; do
+    lines+=("${names[$storage]} $storage")
+  done
+  write_record "${path_of[volumes]/<service>/$service}" "${lines[@]}"
 }
 END_OF_RUNTIME_FILE
