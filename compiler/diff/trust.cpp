@@ -320,8 +320,8 @@ void compare_settings(const pipeline::Compilation& before, const pipeline::Compi
   for (const auto& [name, text] : recorded_settings_of(after)) {
     if (recorded.contains(name)) values[name] = {recorded.at(name), text};
   }
-  for (const auto& [name, texts] : values) {
-    const auto& [old, now] = texts;
+  for (const auto& [name, versions] : values) {
+    const auto& [old, now] = versions;
     if (old != now) {
       changes.push_back({name, verb_for(!old.empty(), !now.empty()), differing_lines(old, now)});
     }

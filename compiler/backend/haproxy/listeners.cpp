@@ -108,7 +108,7 @@ void add_unlimited_clients(artifact::Lines& lines, const Proxy& proxy) {
 }
 
 /// Idle connections count against `maxconn`, so one client without a limit could stall the proxy. The default
-/// is generous, because an address can stand for a whole office.
+/// is generous, because a whole office can share one address.
 void add_client_limit(artifact::Lines& lines, const Proxy& proxy) {
   const auto& configured = proxy.listeners.client_connections;
   const auto limit = configured ? configured->value : (proxy.connections + 1) / 2;

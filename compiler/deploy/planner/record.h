@@ -114,7 +114,7 @@ void record_locations(const Deployment& cluster, const std::string& name, const 
 /// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
 std::string write_record(const Record& record);
 /// Parses the result of `write_record`, or "" as an empty record. The playbook writes the same format,
-/// without versions. In a record without placements, `data` stands for them. Fails on an invalid name.
+/// without versions. In a record without placements, `data` is used instead. Fails on an invalid name.
 Result<Record> parse_record(std::string_view text);
 /// Combines the records of several hosts: the latest one, with the data locations and the secrets of all. No
 /// host can then hide where another one keeps data, or what it has received itself. A placement counts only

@@ -10,7 +10,7 @@
 /// The names in the answers of a host, which is not trusted.
 namespace herdc {
 
-/// Each syntax also admits the empty string and "-", which stand for a missing value.
+/// Each syntax also admits the empty string and "-", which mean a missing value.
 enum class NameSyntax {
   name,       ///< of a host, a service, a container, a secret or a revision: "ops1.example.com"
   reference,  ///< several names and their separators: "ghcr.io/acme/web:1", "/shop", "host:80=10.0.0.1:81"
@@ -23,8 +23,8 @@ bool has_syntax(const std::string& text, NameSyntax syntax);
 /// Tests each string of a collection.
 template <class Strings>
   requires std::same_as<typename Strings::value_type, std::string>
-bool has_syntax(const Strings& texts, NameSyntax syntax) {
-  return std::ranges::all_of(texts, [&](const std::string& text) { return has_syntax(text, syntax); });
+bool has_syntax(const Strings& strings, NameSyntax syntax) {
+  return std::ranges::all_of(strings, [&](const std::string& text) { return has_syntax(text, syntax); });
 }
 
 /// A string, or a list of them, that can be read like any other, but is assigned only values with `syntax`.
