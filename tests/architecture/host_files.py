@@ -82,7 +82,7 @@ def module_problems(rows):
     path_of = {row.name: row.path for row in rows}
     lookup = r"\$\{(?:path_of|layout)\['?([\w-]+)'?\](?:/(<\w+>))?|(?:list_files \w+|make_state_directory) ([\w-]+)"
     own_path = r'\$(?:state_root|run_root|owners)"?/[\w{$]|(?:write|update)_record "?\$deployment'
-    for file in [*ROOT.glob("compiler/runtime/*/*.sh"), *ROOT.glob("compiler/backend/*/runtime/*.sh")]:
+    for file in [*ROOT.glob("compiler/runtime/*/**/*.sh"), *ROOT.glob("compiler/backend/*/runtime/*.sh")]:
         for number, line in enumerate(file.read_text(encoding="utf-8").splitlines(), 1):
             place = f"{file.relative_to(ROOT)}:{number}"
             if line.lstrip().startswith("#"):

@@ -39,7 +39,7 @@ NOT_A_FILE = r"/dev/(null|std\w+|tty)|>\(.*"
 
 class Module:
     def __init__(self, name, path, text):
-        self.name, self.path, self.folder = name, path, name.partition("/")[0]
+        self.name, self.path, self.folder = name, path, name.rpartition("/")[0]
         try:
             script = bash_scopes.parse(text)
         except SyntaxError as error:
@@ -63,8 +63,7 @@ def is_environment(name):
 
 def read_modules(root):
     runtime = root / "compiler/runtime"
-    paths = {f"{path.parent.name}/{path.stem}": path for path in runtime.glob("*/*.sh")
-             if path.parent.name != "scripts"}  # fragments, which the compiler concatenates
+    paths = {str(path.relative_to(runtime).with_suffix("")): path for path in runtime.glob("*/**/*.sh")}
     paths |= {f"{path.parts[-3]}/{path.stem}": path for path in root.glob("compiler/backend/*/runtime/*.sh")}
     paths[ENTRY] = runtime / "import.sh"
     texts = {name: path.read_text(encoding="utf-8") for name, path in sorted(paths.items())}
@@ -172,7 +171,7 @@ def graph_problems(runtime):
             if name not in runtime.modules:
                 yield f"{module.path}: imports {name}, which is not a module"
         modules[module.name] = module.imports
-        folders[module.folder] |= {name.partition("/")[0] for name in module.imports} - {module.folder}
+        folders[module.folder] |= {name.rpartition("/")[0] for name in module.imports} - {module.folder}
 
     for kind, graph in (("modules", modules), ("folders", folders)):
         try:

@@ -31,13 +31,15 @@ class LinkedRuntime(Case):
         self.build("factual")
         for linked in set(self.tree.glob("runtime/*")) - {self.tree / "runtime/import.sh"}:
             folder = linked.stem
-            sources = [*ROOT.glob(f"compiler/runtime/{folder}/*"), *ROOT.glob(f"compiler/backend/{folder}/runtime/*")]
+            directories = (ROOT / f"compiler/runtime/{folder}", ROOT / f"compiler/backend/{folder}/runtime")
+            sources = {f"{folder}/{path.relative_to(directory)}": path.read_text()
+                       for directory in directories for path in directory.rglob("*") if path.is_file()}
             self.assertTrue(sources, folder)
-            words = " ".join(f'"${{runtime_files[{folder}/{source.name}]}}"' for source in sources)
+            words = " ".join(f'"${{runtime_files[{name}]}}"' for name in sources)
             loaded = self.bash(f"load_folder {folder}; printf '%s\\n' {words}")
-            self.assertEqual(loaded.stdout, "".join(source.read_text() for source in sources), loaded.stderr)
-            for source in sources:
-                self.assertIn(f"\n# ==== {folder}/{source.name} =", linked.read_text())
+            self.assertEqual(loaded.stdout, "".join(sources.values()), loaded.stderr)
+            for name in sources:
+                self.assertIn(f"\n# ==== {name} =", linked.read_text())
 
     def test_an_error_names_the_module_and_its_line(self):
         self.build("one-machine")
@@ -45,6 +47,8 @@ class LinkedRuntime(Case):
         line_after_head = lines.index("write_durably() {") + 2
         result = self.bash("import service/main; write_durably")
         self.assertIn(f"/common/files.sh: line {line_after_head}: $1: unbound variable", result.stderr)
+        result = self.bash("import service/main; compare_descriptions")
+        self.assertIn("/service/container/changes.sh: line ", result.stderr)
 
     def test_the_copies_are_deleted_after_an_import_even_if_it_fails(self):
         self.build("one-machine")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2016,SC2154
-# The checks before an adoption (service/adoptable.sh), and its end (host/adoptions.sh).
+# The checks before an adoption (service/container/adoptable.sh), and its end (host/adoptions.sh).
 load harness
 
 owners=$HERD_ROOT/var/lib/herd/owners
@@ -42,7 +42,7 @@ composed() {
 check_adoptable() { # PREPARATION OPTIONS MESSAGE
   cp "$world.empty/fake/docker.state" "$FAKE"
   eval "$1" >/dev/null
-  run_bash service/adoptable 'load_project; service=db; eval "$1"; parse_options $2
+  run_bash service/container/adoptable 'load_project; service=db; eval "$1"; parse_options $2
     flags=("--mount=type=bind,source=$HERD_ROOT/srv/db,target=/data")
     read_service_containers; require_adoptable; echo "adopting: ${may_adopt:-no}"' "${settings-}" "$2"
   assert_output "$3"

@@ -20,6 +20,7 @@ TESTS = Path(__file__).resolve().parent
 COMPILER = TESTS.parents[1] / "compiler"
 REQUIRED_PERCENT = 85
 DEFINITION = re.compile(r"^([\w-]+)\(\) ", re.MULTILINE)
+MODULE_DIRECTORY = re.compile(r".*/herd-runtime\.\w+/")  # see import.sh
 
 
 def record(log, test_files):
@@ -34,13 +35,13 @@ def entered_functions(logs):
     entered = set()
     for line in {line for log in logs for line in log.read_text().splitlines()}:
         names, _, paths = line.partition(" : ")
-        entered.update(("/".join(path.split("/")[-2:]), name) for name, path in zip(names.split(), paths.split()))
+        entered.update((MODULE_DIRECTORY.sub("", path), name) for name, path in zip(names.split(), paths.split()))
     return entered
 
 
 def defined_functions(name, directory):
-    return [(f"{name}/{path.name}", function)
-            for path in sorted(directory.glob("*.sh")) for function in DEFINITION.findall(path.read_text())]
+    return [(f"{name}/{path.relative_to(directory)}", function)
+            for path in sorted(directory.rglob("*.sh")) for function in DEFINITION.findall(path.read_text())]
 
 
 def print_share(subject, functions, entered):

@@ -13,7 +13,7 @@ setup() { restore_host empty; }
 
 check_options() { # WORDS EXPRESSION VALUE
   # shellcheck disable=SC2086 # several words
-  HERD_SECRETS=kept run_bash service/options "parse_options \"\$@\"; reject_further_args; echo \"$2\"" $1
+  HERD_SECRETS=kept run_bash service/container/options "parse_options \"\$@\"; reject_further_args; echo \"$2\"" $1
   assert_equal "$output" "$3"
 }
 

@@ -45,7 +45,8 @@ END
 
 check_comparison() { # OLD NEW CHANGE...
   local IFS=$'\n'
-  run_bash service/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' "${1// /$'\n'}" "${2// /$'\n'}"
+  run_bash service/container/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' \
+    "${1// /$'\n'}" "${2// /$'\n'}"
   assert_equal "$stdout" "${*:3}"
 }
 
@@ -76,9 +77,10 @@ END
     --init                          | --init $own.aliases=www         | aliases: none -> www
 END
   local check="$own.check=HTTP\\ 80\\ 500\\ 0\\ 2\\ localhost\\ /"
-  run_bash service/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' "$check" "${check}up"
+  run_bash service/container/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' "$check" "${check}up"
   assert_equal "$stdout" 'health.path: / -> /up'
-  run_bash service/changes 'compare_descriptions "$@"; echo "${changes[@]}"' --init $'--no-healthcheck=true\n'"$check"
+  run_bash service/container/changes 'compare_descriptions "$@"; echo "${changes[@]}"' \
+    --init $'--no-healthcheck=true\n'"$check"
   assert_output 'health.protocol: none -> HTTP'
   refute_output no-healthcheck
 }

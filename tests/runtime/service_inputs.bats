@@ -148,7 +148,8 @@ templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--pa
 
 check_secret() { # VARIABLE VALUE MESSAGE
   printf %b "$2" >"$FAKE/secret"
-  run_bash service/secrets 'secret_env=("$1=s") secret_env_files=("$FAKE/secret"); read_secret_values strict' "$1"
+  run_bash service/inputs/secrets \
+    'secret_env=("$1=s") secret_env_files=("$FAKE/secret"); read_secret_values strict' "$1"
   assert_status 2
   assert_output "secret s cannot be the value of $1: $3"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
-# Services that run once (service/completion.sh), containers on trial, and the settings of a secret's file.
+# Services that run once (service/container/completion.sh), containers on trial, and the settings of a secret's file.
 load service
 
 secrets=$HERD_ROOT/var/lib/herd/secrets/web

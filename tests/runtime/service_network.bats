@@ -36,12 +36,12 @@ setup() { restore_host deployed; }
   assert_output '@shop -A HERD-INPUT -d 10.0.0.1 -p tcp --dport 80 -s 10.0.0.2/31 -j RETURN' \
     '--ctstate DNAT --ctorigdst 10.0.0.1 --ctorigdstport 80 -j DROP' '! -i docker0 --dport 8080 -j DROP'
 
-  run_bash service/names 'print_name_flags web'
+  run_bash service/network/names 'print_name_flags web'
   assert_equal "${stdout//$'\n'/ }" "$(echo --add-host={db:172.17.0.1,ops1:10.0.0.1,ops2:10.0.0.2,ops3:10.0.0.3})"
 }
 
 check_admitted() { # NETWORKS FLAG HOST_NETWORK_PORT MATCH
-  run_bash service/network 'first_name=shop networks=($1) host_network_ports=($3); name_networks
+  run_bash service/network/network 'first_name=shop networks=($1) host_network_ports=($3); name_networks
     bridge_of() { REPLY=$1; }; admit_own_containers "$2"' "${@:1:3}"
   assert_equal "$(sed 's/^4 -A HERD-LOCAL //; s/ -j ACCEPT$//' <<<"$stdout" | paste -sd ,)" "$4"
 }

@@ -12,7 +12,7 @@ marker=$HERD_ROOT/srv/.db.herd-volume
 # guard SETTINGS [OPTION...]: does what the script of `db` does before it changes a container. By default `db` has one
 # volume. `at PATH` moves it, and `steps` replaces what is done.
 guard() {
-  run_bash service/data_guards 'load_project; set_host ops1; service=db desired_digest=new
+  run_bash service/volumes/data_guards 'load_project; set_host ops1; service=db desired_digest=new
     at() { path=$1; flags=("--mount=type=bind,source=$1,target=/data"); }
     at "$data"
     directories() { directory "$path" 70:70 0700 volume=pg "${notes[@]}"; }

@@ -33,8 +33,8 @@ refute_in_runtime() {
     common/messages | echo "$run_again"                   | run this script again | repeat the command
     common/messages | service_option db --skip-test       | --skip-test           | --service-option db=--skip-test
     launcher/engine | describe_engine x X c; launch_option --force | --force      | --launch-option x=--force
-    service/containers | service=db; adopt_option                      | --adopt | --adopt=db
-    service/containers | adopts=('p/db db' 'p/www web'); adopt_option | --adopt | --adopt=db,web
+    service/container/containers | service=db; adopt_option                      | --adopt | --adopt=db
+    service/container/containers | adopts=('p/db db' 'p/www web'); adopt_option | --adopt | --adopt=db,web
 END
   each_row check_gate_advice <<'END'
     busy; run core/zk-members.sh again | busy

@@ -1,5 +1,5 @@
 // Configuration files of services: their places in the generated directory and their mounts. See
-// runtime/service/inputs.sh.
+// runtime/service/inputs/inputs.sh.
 
 #include <fmt/format.h>
 

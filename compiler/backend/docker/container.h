@@ -200,7 +200,8 @@ struct Container {
   std::vector<Word> host_network_ports;  ///< Each as "FIRST[-LAST]/PROTOCOL".
 };
 
-/// Returns the name of the cluster's Docker network. runtime/service/definition.sh derives the same name.
+/// Returns the name of the cluster's Docker network. runtime/service/container/definition.sh derives the same
+/// name.
 std::string network_name(const Container& container);
 
 /// Computes the arguments of `docker create` for each host of `service`, which must be valid.

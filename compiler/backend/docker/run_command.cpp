@@ -12,7 +12,7 @@ namespace {
 
 /// Returns whether the container's /etc/hosts is a file that its script writes, so that a new name needs no
 /// new container. A job has a new container for each run anyway. With a domain name, the file needs the
-/// container's own address, which only Docker knows at each start. See runtime/service/names.sh.
+/// container's own address, which only Docker knows at each start. See runtime/service/network/names.sh.
 bool has_names_file(const Container& container) {
   const auto rules_it_out = [](const Flag& flag) {
     const auto value = flag.value.expand([](const std::string&) { return ""; }) + ",";

@@ -8,7 +8,7 @@
 namespace herdc::docker {
 
 /// The `docker run` command of a service or a job, and the values that accompany it in the function
-/// `definition` of its script. runtime/service/settings.sh describes that function.
+/// `definition` of its script. runtime/service/container/settings.sh describes that function.
 struct RunCommand {
   /// A word of Bash, which may expand to nothing on some hosts.
   struct Line {

@@ -43,7 +43,7 @@ std::vector<Row> rows_of(const std::vector<HostAddress>& hosts) {
   return rows;
 }
 
-/// The default of runtime/service/settings.sh.
+/// The default of runtime/service/container/settings.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
 
 /// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image for this host.

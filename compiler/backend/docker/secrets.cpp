@@ -1,5 +1,5 @@
 // Secrets of services, as files in /run/secrets and as environment variables.
-// See runtime/service/secrets.sh.
+// See runtime/service/inputs/secrets.sh.
 
 #include <fmt/format.h>
 

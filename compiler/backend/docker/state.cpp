@@ -22,7 +22,7 @@ using backend::Effect;
 using backend::Property;
 using backend::Resource;
 
-/// Returns the effect of changing a flag of the kind `update`; see runtime/service/limits.sh.
+/// Returns the effect of changing a flag of the kind `update`; see runtime/service/container/limits.sh.
 Effect effect_of_update(const std::string&, const std::string& after) {
   return after.empty() ? Effect::replace : Effect::update_in_place;
 }
@@ -51,7 +51,7 @@ std::string text_at(const ShellWord& word, const Row& row) {
 }
 
 /// Returns the name of a property in the terms of the source, if it is that of one of herdc's own labels. See
-/// runtime/service/changes.sh.
+/// runtime/service/container/changes.sh.
 std::string in_source_terms(const std::string& name) {
   constexpr std::string_view own = "label org.herdc.", link = "label org.herdc.link.";
   if (name.starts_with(link)) return "address of " + name.substr(link.size());
@@ -244,7 +244,7 @@ void add_configuration(const Container& container, const Row& row, const backend
   }
 }
 
-/// Adds the names of other services; see runtime/service/names.sh.
+/// Adds the names of other services; see runtime/service/network/names.sh.
 void add_remote_names(const Container& container, const Row& row, std::vector<Property>& properties) {
   backend::LineList names;
   for (const auto& [service, flag, except] : container.remote_names) {
@@ -264,7 +264,8 @@ bool is_whole_cluster(const Word& client) {
   return client.text.text() == topology::cluster_clients;
 }
 
-/// Returns the firewall rules, with the address of each host after "cluster"; see runtime/service/network.sh.
+/// Returns the firewall rules, with the address of each host after "cluster"; see
+/// runtime/service/network/network.sh.
 std::vector<Property> restriction_properties(const Container& container, const std::vector<Word>& cluster) {
   std::vector<Property> properties;
   for (const auto& restriction : container.restrictions) {

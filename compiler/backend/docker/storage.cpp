@@ -290,8 +290,9 @@ void check_writing_user(const ContainerBuilder& builder) {
   }
 }
 
-/// Mounts the directory in which service/inputs.sh keeps the service's files of this `kind`, or the path
-/// `inner` below it. Mounting a directory instead of each file lets the script replace a file atomically.
+/// Mounts the directory in which service/inputs/inputs.sh keeps the service's files of this `kind`, or the
+/// path `inner` below it. Mounting a directory instead of each file lets the script replace a file
+/// atomically.
 void mount_managed_files(ContainerBuilder& builder, std::string_view kind, std::string_view inner,
                          std::string_view target, std::vector<Span> origins) {
   const auto service = builder.service();

@@ -21,7 +21,7 @@ declare -gA container_named=() # the ID of each name
 #   label.NAME          a label
 #   mounts              the numbers of its writable mounts, such as "0 2", apart from any tmpfs and herdc's /etc/hosts
 #   all_mounts          the same with the read-only ones, apart from the guards
-#   guards              those of the mounts below `guard_targets`; see service/disk_guards.sh
+#   guards              those of the mounts below `guard_targets`; see service/volumes/disk_guards.sh
 #   mount.NUMBER.FIELD  the `type`, `source` and `target` of a mount, and the `volume` if it is a Docker volume
 declare -gA container=()
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # core/GROUP-up.sh, which runs the scripts of all services on this host.
 import common/entries common/files common/lists common/messages common/paths common/project common/report
-import common/this_host docker/client group/orphans group/watcher host/ownership service/options
+import common/this_host docker/client group/orphans group/watcher host/ownership service/container/options
 
 # Set by the script.
 group=''        # the name of the group of machines

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/report common/this_host docker/containers
-import host/adoptions host/inventory host/timers
-import service/containers service/gate service/names service/options service/removal service/settings
+import common/lists common/messages common/paths common/report common/this_host docker/containers host/adoptions
+import host/inventory host/timers service/container/containers service/container/options service/container/settings
+import service/network/names service/gate service/removal
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
 # that to one service, unless it is empty. DECLARED are the services of this host. Returns the worst status.

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
-import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/adoptions host/firewall host/holds host/inventory host/lifetimes host/ownership host/records
-import host/volume_files encryption/files encryption/stages service/options common/flush
+import common/messages common/paths common/project common/this_host docker/client group/orphans host/adoptions
+import host/firewall host/holds host/inventory host/lifetimes host/ownership host/records host/volume_files
+import encryption/files encryption/stages service/container/options common/flush
 
 retire_usage() {
   cat <<END

@@ -22,7 +22,7 @@ recorded_volume_name() {
 find_data() {
   local service_name=$1 storage=$2 name=${3:--}
   if is_anonymous "$storage"; then
-    return 1 # service/anonymous_volumes.sh keeps those
+    return 1 # service/volumes/anonymous_volumes.sh keeps those
   fi
   if recorded_volume_name "$service_name" "$storage" && [[ $REPLY != - ]]; then
     name=$REPLY

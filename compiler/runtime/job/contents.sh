@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What the jobs that make and restore backups have to do with the contents of volumes; see host/contents.sh.
-import common/lists common/messages docker/containers host/contents host/data
-import job/definition job/results service/contents service/options service/settings service/volumes
+import common/lists common/messages docker/containers host/contents host/data job/definition job/results
+import service/container/options service/container/settings service/volumes/contents service/volumes/volumes
 
 unfilled_storage=() # the result of find_unfilled_volumes
 

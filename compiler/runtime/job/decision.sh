@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
 import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
-import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
-import service/options service/settings service/volumes
+import service/container/changes service/container/containers service/container/definition service/container/options
+import service/container/settings service/inputs/inputs service/network/isolation service/volumes/data_guards
+import service/volumes/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 

@@ -6,8 +6,8 @@
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
 #   interrupted   the ID of the last container that a shutdown has stopped
-import common/files common/messages common/paths host/ownership
-import service/definition service/description service/image service/inputs service/settings
+import common/files common/messages common/paths host/ownership service/container/definition
+import service/container/description service/container/image service/container/settings service/inputs/inputs
 
 # The settings that only the script of a job has.
 image_source=''   # identifies the source of the image; empty if it is unknown

@@ -3,7 +3,7 @@
 # refuse an empty volume that has backups, and to give the backups to the current copy of the data.
 #
 # Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
-import service/options service/settings
+import service/container/options service/container/settings
 
 is_guard() { ((${#guarded_volumes[@]} > 0)); }
 

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
 import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
-import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/contents
-import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
-import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
-import service/settings service/status service/volumes
+import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/container/changes
+import service/container/definition service/container/image service/container/options service/container/settings
+import service/inputs/copies service/inputs/inputs service/network/isolation service/network/network
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/begin service/exec
+import service/incoming service/print service/reports service/status
 
 job_usage() {
   cat <<END

@@ -3,8 +3,8 @@
 #
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
-import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings docker/flush docker/restarts
+import common/files common/waiting docker/containers host/inventory job/definition service/container/containers
+import service/container/description service/container/settings docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The systemd timer of a scheduled job.
-import common/files common/lists common/messages common/paths common/project common/this_host host/timers
-import job/definition service/changes service/settings
+import common/files common/lists common/messages common/paths common/project common/this_host host/timers job/definition
+import service/container/changes service/container/settings
 
 # Exits unless this host can run the job's schedule.
 require_timers() {

@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
 import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
-import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
-import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
-import service/contents service/damage
+import service/container/adoptable service/container/containers service/container/definition
+import service/container/description service/container/image service/container/lock service/container/options
+import service/container/settings service/container/stop service/inputs/damage service/inputs/inputs
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/blockers
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {

@@ -2,7 +2,7 @@
 # The other services of this deployment whose running containers have a port or a volume that this one is about to take.
 # `herdc deploy` updates or stops those first.
 import common/lists common/messages common/report docker/containers host/inventory host/storage
-import service/containers service/description service/settings service/volumes
+import service/container/containers service/container/description service/container/settings service/volumes/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import common/paths service/containers service/description service/image service/isolation service/names service/network
-import service/options service/secrets service/settings service/volumes docker/receive
+import common/paths service/container/containers service/container/description service/container/image
+import service/container/options service/container/settings service/inputs/secrets service/network/isolation
+import service/network/names service/network/network service/volumes/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {

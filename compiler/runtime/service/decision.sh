@@ -1,9 +1,11 @@
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages docker/containers host/inventory service/contents
-import service/adoptable service/changes service/completion service/containers service/data_guards service/description
-import service/gate service/health service/inputs service/isolation service/limits service/names service/network
-import service/options service/outcomes service/phase service/secrets service/settings service/volumes
+import common/messages docker/containers host/inventory service/container/adoptable service/container/changes
+import service/container/completion service/container/containers service/container/description service/container/limits
+import service/container/options service/container/phase service/container/settings service/inputs/inputs
+import service/inputs/secrets service/network/isolation service/network/names service/network/network
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/gate service/health
+import service/outcomes
 
 # The result of `decide`, from the least to the most disruptive:
 #

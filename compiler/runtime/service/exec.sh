@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Running a command in the service's container, or in a temporary one like it.
-import common/messages common/this_host
-import service/begin service/containers service/data_guards service/definition service/image service/isolation
-import service/network
-import service/options service/secrets service/settings service/volumes
+import common/messages common/this_host service/container/containers service/container/definition
+import service/container/image service/container/options service/container/settings service/inputs/secrets
+import service/network/isolation service/network/network service/volumes/data_guards service/volumes/volumes
+import service/begin
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
 execute() {

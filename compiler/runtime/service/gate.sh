@@ -4,9 +4,9 @@
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/files common/messages common/paths common/report common/this_host
-import docker/answers docker/containers docker/fetch
-import service/containers service/definition service/isolation service/options service/peers service/settings
+import common/files common/messages common/paths common/report common/this_host docker/answers docker/containers
+import docker/fetch service/container/containers service/container/definition service/container/options
+import service/container/peers service/container/settings service/network/isolation
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host

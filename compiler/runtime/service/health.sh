@@ -7,8 +7,9 @@
 #
 # This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
 import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
-import service/completion service/containers service/create service/definition service/image service/options
-import service/peers service/secrets service/settings
+import service/container/completion service/container/containers service/container/definition service/container/image
+import service/container/options service/container/peers service/container/settings service/inputs/secrets
+import service/create
 
 # These are in seconds. An image must not be able to delay a deployment for good.
 readonly max_image_start_period=1800

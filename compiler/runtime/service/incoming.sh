@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
-import common/lists common/messages common/report docker/client docker/images docker/volumes
-import host/contents host/data host/storage host/volume_states
-import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
-import service/description service/image service/options service/settings service/surge service/volumes
+import common/lists common/messages common/report docker/client docker/images docker/volumes host/contents host/data
+import host/storage host/volume_states service/container/definition service/container/description
+import service/container/image service/container/options service/container/settings service/volumes/anonymous_volumes
+import service/volumes/data_guards service/volumes/volumes service/begin service/blockers service/decision service/surge
 
 # Implements --receive: creates the volume at a path of the container, marks it as incoming, and reports its storage.
 # A restore begins with an empty volume, and a copy continues with what an earlier attempt has left.

@@ -1,9 +1,8 @@
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host docker/flush
-import service/begin service/definition service/exec service/gate service/image service/incoming
-import service/options service/print service/removal service/settings service/status service/stop service/surge
-import service/up
+import common/messages common/pins common/project common/this_host docker/flush service/container/definition
+import service/container/image service/container/options service/container/settings service/container/stop service/begin
+import service/exec service/gate service/incoming service/print service/removal service/status service/surge service/up
 
 service_usage() {
   cat <<END

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
 import common/messages common/paths common/project common/report common/this_host docker/answers
-import service/begin service/containers service/definition service/names service/settings
+import service/container/containers service/container/definition service/container/settings service/network/names
+import service/begin
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
 

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
 import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
-import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
-import service/completion service/volumes
+import service/container/completion service/container/containers service/container/settings service/inputs/secrets
+import service/network/unreferenced service/volumes/contents service/volumes/mounts service/volumes/volumes
 
 readonly max_check_message_bytes=500
 

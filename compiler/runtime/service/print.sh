@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host docker/images host/isolation host/ownership
-import service/anonymous_volumes service/definition service/isolation service/network service/settings service/volumes
+import common/messages common/this_host docker/images host/isolation host/ownership service/container/definition
+import service/container/settings service/network/isolation service/network/network service/volumes/anonymous_volumes
+import service/volumes/volumes
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
 print_command() {

@@ -10,9 +10,9 @@
 #                     old         A rollback was interrupted. Restore the old one.
 #
 # A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
-import common/messages docker/containers docker/flush host/removal
-import service/completion service/containers service/decision service/gate service/inputs service/limits
-import service/options service/phase service/rollback service/settings service/surge
+import common/messages docker/containers docker/flush host/removal service/container/completion
+import service/container/containers service/container/limits service/container/options service/container/phase
+import service/container/settings service/inputs/inputs service/decision service/gate service/rollback service/surge
 
 # Tests whether `recover` has anything to do.
 was_interrupted() {

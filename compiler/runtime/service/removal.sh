@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Removing a service from this host. Its data is always kept.
-import common/files common/messages common/paths common/this_host docker/containers
-import host/inventory host/lifetimes host/networks host/ownership host/removal host/timers
-import service/containers service/definition service/gate service/lock service/network service/options
-import service/settings common/flush docker/flush
+import common/files common/messages common/paths common/this_host docker/containers host/inventory host/lifetimes
+import host/networks host/ownership host/removal host/timers service/container/containers service/container/definition
+import service/container/lock service/container/options service/container/settings service/network/network service/gate
+import common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
 is_former_host() {

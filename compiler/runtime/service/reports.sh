@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The report about a service or a job; see docs/reference/host-reports.md.
-import common/report docker/containers docker/images
-import service/changes service/containers service/data_guards service/image service/reload service/settings
+import common/report docker/containers docker/images service/container/changes service/container/containers
+import service/container/image service/container/settings service/inputs/reload service/volumes/data_guards
 
 missing_images=() # the references of the service's images that this host lacks
 

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
 import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
-import service/containers service/copies service/create service/gate service/health service/inputs service/limits
-import service/options service/phase service/reload service/settings service/surge
+import service/container/containers service/container/limits service/container/options service/container/phase
+import service/container/settings service/inputs/copies service/inputs/inputs service/inputs/reload service/create
+import service/gate service/health service/surge
 
 # abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
 abort() {

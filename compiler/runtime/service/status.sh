@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
-import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
-import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
-import service/reports service/settings service/stop service/volumes
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
+import service/container/adoptable service/container/changes service/container/completion service/container/containers
+import service/container/options service/container/phase service/container/settings service/container/stop
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/blockers service/decision
+import service/gate service/health service/outcomes service/recovery service/reports
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {

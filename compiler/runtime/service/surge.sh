@@ -8,9 +8,10 @@
 # If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
 # while it runs, so the new version starts only once.
 import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
-import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
-import service/copies service/create service/decision service/definition service/description service/health
-import service/lock service/names service/network service/options service/phase service/settings
+import host/inventory host/ownership host/removal service/container/containers service/container/definition
+import service/container/description service/container/lock service/container/options service/container/phase
+import service/container/settings service/inputs/copies service/network/names service/network/network
+import service/volumes/anonymous_volumes service/begin service/create service/decision service/health
 
 # The results of find_surge_flags.
 surge_flags=()

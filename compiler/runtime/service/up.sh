@@ -1,11 +1,13 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
 import common/messages common/paths common/report common/waiting docker/containers docker/flush host/adoptions
-import host/removal host/timers service/contents
-import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
-import service/decision service/definition service/gate service/health service/image service/inputs service/limits
-import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
-import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
+import host/removal host/timers service/container/containers service/container/definition service/container/image
+import service/container/limits service/container/options service/container/peers service/container/phase
+import service/container/settings service/container/stop service/inputs/copies service/inputs/inputs
+import service/inputs/reload service/network/names service/network/network service/volumes/anonymous_volumes
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/begin service/create
+import service/decision service/gate service/health service/outcomes service/recovery service/reports service/rollback
+import service/surge
 
 up() {
   if has_gate; then

@@ -152,7 +152,8 @@ Result<Census> parse_census(const std::string& output) {
   return census;
 }
 
-/// Returns the changed files that `herdc deploy --adopt` refuses to lose; see runtime/service/adoptable.sh.
+/// Returns the changed files that `herdc deploy --adopt` refuses to lose; see
+/// runtime/service/container/adoptable.sh.
 std::vector<std::string> changed_files(const Container& container) {
   static const Regex temporary(R"(/(tmp|run|var/(tmp|run|lock|cache|log)|(usr/)?sbin/docker-init)(/.*)?)"
                                R"(|.*/(__pycache__|\.cache)(/.*)?|.*\.pid)");

@@ -3,8 +3,8 @@
 #
 # A container keeps the directory that it was started with, even if the host mounts or unmounts a disk there later.
 # Only the kernel is asked, so the image needs no program. Source: proc_pid_mountinfo(5).
-import common/lists common/outcomes common/paths docker/containers docker/volumes host/space
-import service/settings service/volumes
+import common/lists common/outcomes common/paths docker/containers docker/volumes host/space service/container/settings
+import service/volumes/volumes
 
 readonly max_mounts=1000
 

@@ -9,7 +9,7 @@
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
 import common/files common/messages common/paths docker/containers host/ownership host/volume_files
-import service/options service/settings
+import service/container/options service/container/settings
 
 readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
 

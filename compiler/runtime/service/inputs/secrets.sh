@@ -4,7 +4,7 @@
 # A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
 # variable, as at boot, the copy that an earlier run installed is used. copies.sh installs those.
 import common/lists common/messages common/paths common/templates docker/client docker/containers
-import service/definition service/settings
+import service/container/definition service/container/settings
 
 # The results of read_secret_values.
 declare -gA secret_values=() # the variables that are or contain secrets

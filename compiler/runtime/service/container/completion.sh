@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Services that run once, such as one that initializes a volume. They declare `completes`.
-import common/files common/paths docker/containers docker/restarts
-import service/containers service/phase service/settings service/stop
+import common/files common/paths docker/containers docker/restarts service/container/containers service/container/phase
+import service/container/settings service/container/stop
 
 may_complete() { [[ -n $completes ]]; }
 

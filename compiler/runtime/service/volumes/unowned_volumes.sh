@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
 # cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
-import common/files common/messages common/paths host/data host/storage service/image
+import common/files common/messages common/paths host/data host/storage service/container/image
 
 readonly unowned_list=${path_of[unowned_volumes]}
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checking and writing the markers of the service's directories, which host/markers.sh describes.
 import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
-import common/paths service/options service/settings
+import common/paths service/container/options service/container/settings
 
 # is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
 is_known_volume() {

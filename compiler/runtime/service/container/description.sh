@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
 # replaced, and a description, from which the differences are listed.
-import common/messages docker/containers docker/flags service/definition service/image service/settings
+import common/messages docker/containers docker/flags service/container/definition service/container/image
+import service/container/settings
 
 desired_description='' # one quoted shell word per line
 digest_input=''        # the part of it that the digest covers

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
-import common/lists common/messages common/outcomes common/paths common/report common/this_host
-import docker/containers host/contents host/data
-import service/changes service/containers service/options service/settings service/volumes
+import common/lists common/messages common/outcomes common/paths common/report common/this_host docker/containers
+import host/contents host/data service/container/changes service/container/containers service/container/options
+import service/container/settings service/volumes/volumes
 
 # is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
 # leaves that to a service that writes to it.

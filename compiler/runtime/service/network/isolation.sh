@@ -2,7 +2,7 @@
 # The service's part in the isolation of containers: the MAC addresses by which the firewall knows its containers, and
 # its rules. See host/isolation.sh.
 import common/files common/messages docker/client docker/containers docker/networks host/firewall host/isolation
-import host/ownership service/changes service/definition service/settings
+import host/ownership service/container/changes service/container/definition service/container/settings
 
 # --- Containers ---
 

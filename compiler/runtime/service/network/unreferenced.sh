@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Reporting the connections that the service's container has tried, but that its source does not reference.
 import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
-import host/inventory host/isolation host/ownership service/settings
+import host/inventory host/isolation host/ownership service/container/settings
 
 readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
 

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes
-import host/data host/markers host/ownership host/records host/volume_files
-import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
-import service/options service/settings service/unowned_volumes
+import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes host/data
+import host/markers host/ownership host/records host/volume_files service/container/adoptable
+import service/container/containers service/container/definition service/container/image service/container/options
+import service/container/settings service/volumes/disk_guards service/volumes/markers service/volumes/unowned_volumes
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #

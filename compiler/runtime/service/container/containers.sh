@@ -10,7 +10,7 @@
 #
 # A container is "managed" if the host's records assign it to this service. Others are changed only by an adoption.
 import common/messages common/project common/waiting docker/containers docker/networks host/inventory
-import service/phase service/settings
+import service/container/phase service/container/settings
 
 declare -gA id_of=()        # by role, which is one of the names above
 renamed=''                  # the present name of the container in the role SERVICE, if it has another one

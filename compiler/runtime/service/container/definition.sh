@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The parts of the script's `docker run` command on this host.
-import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/settings
+import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/container/settings
 
 flags=()                  # all flags but --detach and --name
 plain_flags=()            # the same without the variables that contain secrets

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Checking that adopting an unmanaged container loses nothing and can be rolled back.
 import common/lists common/messages docker/answers docker/containers docker/volumes host/data host/inventory
-import service/completion service/containers service/definition service/options service/phase service/settings
+import service/container/completion service/container/containers service/container/definition service/container/options
+import service/container/phase service/container/settings
 
 may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
 
@@ -104,7 +105,7 @@ require_no_changed_files() {
     return 0
   fi
   changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
-    awk "${runtime_files['service/changed_files.awk']}" | sort) ||
+    awk "${runtime_files['service/container/changed_files.awk']}" | sort) ||
     die "$could_not_run" "cannot list the changed files of container $name"
   [[ -z $changed ]] ||
     die "$could_not_run" "container $name has changed files outside its mounts:" \

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The other hosts of the service. A member of an ensemble cannot become healthy while too many of them are down.
-import common/this_host common/waiting service/phase service/settings
+import common/this_host common/waiting service/container/phase service/container/settings
 
 # The results of is_waiting_for_peers.
 reachable_count=0 # including this host

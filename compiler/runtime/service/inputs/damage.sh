@@ -5,7 +5,7 @@
 # from its digest is therefore no change. The digests are those in state/SERVICE, and those in state/SERVICE.staged,
 # which has the lines of each version that has been staged or replaced since the last commit. One of these is installed
 # after an interrupted run or a rollback.
-import common/messages common/paths service/settings
+import common/messages common/paths service/container/settings
 
 # staged_digests_file: returns its path in REPLY.
 staged_digests_file() { REPLY=${path_of[state]/<service>/$service}.staged; }

@@ -4,8 +4,9 @@
 # The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
-import common/flush common/messages common/paths docker/answers
-import service/damage service/definition service/image service/inputs service/isolation service/secrets service/settings
+import common/flush common/messages common/paths docker/answers service/container/definition service/container/image
+import service/container/settings service/inputs/damage service/inputs/inputs service/inputs/secrets
+import service/network/isolation
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {

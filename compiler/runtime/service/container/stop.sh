@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
 # marker file makes every version of the service's script refuse to, until one is run with --start.
-import common/messages common/paths docker/containers host/records
-import service/containers service/lock service/options service/settings
+import common/messages common/paths docker/containers host/records service/container/containers service/container/lock
+import service/container/options service/container/settings
 
 is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
 

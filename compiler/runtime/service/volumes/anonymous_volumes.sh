@@ -4,7 +4,8 @@
 # Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
 # keeps those of its first container instead. They are recorded, because that container may be removed.
 import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
-import service/adoptable service/containers service/definition service/options service/phase service/settings
+import service/container/adoptable service/container/containers service/container/definition service/container/options
+import service/container/phase service/container/settings
 
 # The results of find_anonymous_volumes, by the path in the container.
 declare -gA anonymous_volumes=() # the name of each volume that the next container receives

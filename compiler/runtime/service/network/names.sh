@@ -3,8 +3,8 @@
 #
 # Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
 # mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
-import common/files common/lists common/messages common/paths docker/networks host/names
-import service/changes service/definition service/settings
+import common/files common/lists common/messages common/paths docker/networks host/names service/container/changes
+import service/container/definition service/container/settings
 
 # names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
 # networking gets from its host. A name without an address gets no line.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The image of the service on this host.
-import common/files common/messages common/paths common/report common/this_host
-import docker/answers docker/client docker/fetch docker/images service/definition service/settings
+import common/files common/messages common/paths common/report common/this_host docker/answers docker/client
+import docker/fetch docker/images service/container/definition service/container/settings
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
 image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host

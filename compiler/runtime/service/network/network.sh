@@ -3,9 +3,9 @@
 #
 # On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
 # container's definition, so they change without a restart.
-import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks
-import host/firewall host/isolation host/networks host/ownership
-import service/changes service/definition service/isolation service/settings
+import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks host/firewall
+import host/isolation host/networks host/ownership service/container/changes service/container/definition
+import service/container/settings service/network/isolation
 
 is_network_prepared=''
 

@@ -3,8 +3,9 @@
 #
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
-import common/files common/lists common/messages common/paths common/this_host host/volume_files service/changes
-import service/containers service/damage service/phase service/secrets service/settings
+import common/files common/lists common/messages common/paths common/this_host host/volume_files
+import service/container/changes service/container/containers service/container/phase service/container/settings
+import service/inputs/damage service/inputs/secrets
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
 readonly all_kinds=(config secrets env-secrets)

@@ -12,7 +12,7 @@
 #   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
 #
 # The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
-import common/files common/paths service/settings
+import common/files common/paths service/container/settings
 
 phase=unchanged
 

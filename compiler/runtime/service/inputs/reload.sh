@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Making the running container load new files.
-import common/messages common/untrusted docker/answers docker/containers
-import service/containers service/secrets service/settings
+import common/messages common/untrusted docker/answers docker/containers service/container/containers
+import service/container/settings service/inputs/secrets
 
 manual_steps=() # for the report
 

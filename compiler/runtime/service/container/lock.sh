@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The lock that serializes the runs which change one service on this host.
-import common/messages common/paths host/ownership service/options service/settings
+import common/messages common/paths host/ownership service/container/options service/container/settings
 
 service_lock='' # its file descriptor
 

@@ -5,7 +5,7 @@
 # The label of a container cannot change, so it has the values from its creation. Once a script has applied others, they
 # are in state/SERVICE.updated, as one line "ID --NAME=VALUE" for each container and flag.
 import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
-import service/changes service/definition service/settings
+import service/container/changes service/container/definition service/container/settings
 
 undo_flags=() # the earlier values that restore_settings applies
 

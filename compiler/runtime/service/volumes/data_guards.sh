@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
-import common/lists common/messages common/paths docker/containers docker/images
-import host/data host/inventory host/removal host/storage host/volume_states
-import service/anonymous_volumes service/containers service/contents service/definition service/description
-import service/image service/inputs service/markers service/options service/secrets service/settings service/volumes
+import common/lists common/messages common/paths docker/containers docker/images host/data host/inventory host/removal
+import host/storage host/volume_states service/container/containers service/container/definition
+import service/container/description service/container/image service/container/options service/container/settings
+import service/inputs/inputs service/inputs/secrets service/volumes/anonymous_volumes service/volumes/contents
+import service/volumes/markers service/volumes/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
