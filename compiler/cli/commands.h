@@ -44,7 +44,6 @@ int run_status(const Options& options, Environment& environment);
 int run_test(const Options& options, Environment& environment);
 int run_undrain(const Options& options, Environment& environment);
 int run_up(const Options& options, Environment& environment);
-int run_verify(const Options& options, Environment& environment);
 /// Runs `herdc lock --built`.
 int run_lock_built(const Options& options, Environment& environment);
 /// Runs `herdc init --ci` for a project that exists.

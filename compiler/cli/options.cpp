@@ -68,17 +68,18 @@ void add_build_config(CLI::App& app, Options& options) {
 
 constexpr std::string_view layers_word = "layers";
 
-/// Assigns the positional arguments: NAME.FIELD for `--print=layers`, then FILE. `several` allows multiple
-/// files unless `--print` is given.
-void assign_positionals(const std::vector<std::string>& words, bool asks_for_layers, bool several,
-                        Options& options) {
+/// Assigns the positional arguments of `check`: NAME.FIELD for `--print=layers`, then the files. `--print`
+/// accepts only one file.
+void assign_positionals(const std::vector<std::string>& words, bool asks_for_layers, Options& options) {
   if (asks_for_layers && words.empty()) {
     throw CLI::ValidationError("--print", "`layers` needs a field, as in `--print=layers NAME.FIELD`");
   }
   const std::size_t most = asks_for_layers ? 2 : 1;
   if (options.staged) options.files = {"."};
-  if (several && !options.print && !asks_for_layers && !words.empty()) options.files = words;
-  if (several && !options.print && !asks_for_layers) return;
+  if (!options.print && !asks_for_layers) {
+    if (!words.empty()) options.files = words;
+    return;
+  }
   if (words.size() > most) {
     throw CLI::ValidationError(
         "FILE", fmt::format("unexpected argument `{}`; only one file is accepted", words[most]));
@@ -87,12 +88,11 @@ void assign_positionals(const std::vector<std::string>& words, bool asks_for_lay
   if (words.size() == most) options.file = words.back();
 }
 
-void add_compile_options(CLI::App& app, Options& options, bool several) {
+void add_files_and_print(CLI::App& app, Options& options) {
   const auto words = std::make_shared<std::vector<std::string>>();
   const auto asks_for_layers = std::make_shared<bool>(false);
   app.add_option("FILE", *words,
-                 several ? "Entry files, or directories to search for cluster.herd [default: cluster.herd]"
-                         : "Entry file of the project [default: cluster.herd]")
+                 "Entry files, or directories to search for cluster.herd [default: cluster.herd]")
       ->expected(0, CLI::detail::expected_max_vector_size)  // `assign_positionals` checks the count
       ->type_name("");
   auto known = pipeline::phase_names();
@@ -103,14 +103,17 @@ void add_compile_options(CLI::App& app, Options& options, bool several) {
            options.print = pipeline::find_phase(name);
            *asks_for_layers = name == layers_word;
          },
-         fmt::format("Print the result of a compiler phase ({}) instead of writing files; `--print=layers "
+         fmt::format("Print the result of a compiler phase ({}); `--print=layers "
                      "NAME.FIELD` shows where a field is set",
                      join(pipeline::phase_names(), ", ")))
       ->check(one_of(known))
       ->type_name("PHASE");
-  app.parse_complete_callback([words, asks_for_layers, several, &options] {
-    assign_positionals(*words, *asks_for_layers, several, options);
-  });
+  app.parse_complete_callback(
+      [words, asks_for_layers, &options] { assign_positionals(*words, *asks_for_layers, options); });
+}
+
+/// Adds the options that `build` and `check` share.
+void add_compile_options(CLI::App& app, Options& options) {
   add_build_config(app, options);
   app.add_flag("--timings", options.timings, "Print the duration of each phase");
   app.add_flag("-v,--verbose", options.verbose, "Print the number of suppressed warnings");
@@ -159,7 +162,8 @@ void add_audit(CLI::App& app, Options& options) {
 }
 
 void add_build(CLI::App& app, Options& options) {
-  add_compile_options(app, options, false);
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  add_compile_options(app, options);
   app.add_option("-o,--output", options.output, "Output directory [default: generated, next to FILE]")
       ->type_name("DIR");
   app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock");
@@ -168,7 +172,7 @@ void add_build(CLI::App& app, Options& options) {
   auto* images = app.add_flag("--images", options.builds_images,
                               "Also build the outdated images, push them or save them as bundles, and record "
                               "them in herd.lock")
-                     ->excludes("--check", "--locked", "--print");
+                     ->excludes("--check", "--locked");
   app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
       ->needs(images)
       ->type_name("MODE");
@@ -186,7 +190,8 @@ void add_codes(CLI::App& app, const std::string& name, std::optional<std::vector
 }
 
 void add_check(CLI::App& app, Options& options) {
-  add_compile_options(app, options, true);
+  add_files_and_print(app, options);
+  add_compile_options(app, options);
   app.add_option(
          "--format", options.format,
          "Output format; short is one line per diagnostic, sarif is for code scanning, github for pull "
@@ -400,14 +405,15 @@ void add_import(CLI::App& app, Options& options) {
 void add_lock(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   add_build_config(app, options);
-  auto* refresh = app.add_option("--refresh", options.refresh,
-                                 "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
-                                 "name), a herd package (its directory), a host's DNS name "
-                                 "or `all` of them, or force a rebuild of an image")
-                      ->type_name("NAME")
-                      ->allow_extra_args(false);  // otherwise it would consume FILE
+  auto* refresh =
+      app.add_option(
+             "--refresh", options.refresh,
+             "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
+             "name), a herd package (its directory) or a host's DNS name, or force a rebuild of an image")
+          ->type_name("NAME")
+          ->allow_extra_args(false);  // otherwise it would consume FILE
   auto* update = app.add_flag("--update", options.update,
-                              "Resolve the tag of every third-party image again, and show which pins moved");
+                              "Update the pins of all third-party images and Debian packages");
   app.add_option("--allow-unsigned", options.unsigned_packages,
                  "Pin this Debian package without verifying the signature of its repository")
       ->type_name("NAME")
@@ -430,14 +436,6 @@ void add_lock(CLI::App& app, Options& options) {
       "Exit status:\n  0  success\n  1  errors were reported\n"
       "  2  invalid usage, or something could not be pinned\n"
       "  3  a package was fetched; review it, and run the command again");
-}
-
-void add_verify(CLI::App& app, Options& options) {
-  app.add_option("DIR", options.directories,
-                 "Generated directory of one cluster, or its parent [default: generated]")
-      ->type_name("");
-  app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
-  add_color(app, options);
 }
 
 constexpr std::array commands = {
@@ -470,8 +468,6 @@ constexpr std::array commands = {
             add_lineage, run_lineage},
     Command{Topic::review, "audit", "Check that built images come from their Dockerfiles and from herd.lock",
             add_audit, run_audit},
-    Command{Topic::review, "verify", "Check generated files against their manifest, without the sources",
-            add_verify, run_verify},
     Command{Topic::deploy, "deploy", "Build the images and deploy the cluster to its hosts over SSH",
             add_deploy, run_deploy, true},
     Command{Topic::deploy, "rollback", "Redeploy the previous successful deployment, or an earlier one",

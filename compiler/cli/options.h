@@ -48,7 +48,6 @@ struct RemoteOptions {
   std::vector<std::string> ssh_options;           ///< as arguments of ssh
   std::string sudo_password_file;                 ///< "prompt" asks for the password, here and below
   std::vector<std::string> vault_password_files;
-  std::string secrets_directory;
   std::vector<std::string> service_options, provision_options, launch_options;
   std::string launch_host;
   std::string build_network;
@@ -144,7 +143,6 @@ struct Options {
   std::string ci;                      ///< init: "github", "gitlab" or ""
   std::vector<std::string> refresh;    ///< lock
   std::vector<std::string> unsigned_packages;                ///< lock
-  std::vector<std::string> directories = {"generated"};      ///< verify
   std::vector<std::string> files = {default_entry};          ///< check: files and directories
   bool staged = false;                                       ///< check
   bool fix = false;                                          ///< check

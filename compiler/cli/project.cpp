@@ -163,9 +163,7 @@ pin::Settings pin_settings(const Options& options) {
 }
 
 remote::SecretSettings secret_settings(const Project& project, const Options& options) {
-  const auto& directory = options.remote.secrets_directory;
-  return {directory.empty() ? project.root : directory, options.remote.vault_password_files,
-          options.choices.environment};
+  return {project.root, options.remote.vault_password_files, options.choices.environment};
 }
 
 tools::ReadSettings read_settings(const Options& options) {

@@ -206,11 +206,6 @@ void add_rollout(CLI::App& app, Options& options) {
   group_options(app, "Data", {"--move", "--restore", "--allow-data-change", "--delete-old-copy"});
   group_options(app, "Overrides", {"--start", "--skip-check", "--replace"});
   add_secret_options(app, remote);
-  app.add_option(
-         "--secrets-directory", remote.secrets_directory,
-         "Directory of the secrets file and vaults, in which secret commands run [default: that of FILE]")
-      ->type_name("DIR")
-      ->group("Secrets");
 }
 
 }  // namespace
@@ -343,7 +338,11 @@ void add_reinstall(CLI::App& app, Options& options) {
       ->type_name("")
       ->required();
   add_deploy(app, options);
-  app.remove_option(app.get_option("--only"));
+  // Such changes need a deployment of their own.
+  for (const auto* name :
+       {"--only", "--adopt", "--discard-changes", "--move", "--restore", "--delete-old-copy"}) {
+    app.remove_option(app.get_option(name));
+  }
   app.add_flag("--outdated", options.remote.only_outdated,
                "Leave out the hosts that have their current image, or that herdc did not install");
   add_downtime(app, options);

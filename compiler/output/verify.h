@@ -1,13 +1,11 @@
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "compiler/output/content.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/snapshot.h"
-#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::output {
 
@@ -24,25 +22,6 @@ Fingerprint fingerprint(const Content& content);
 /// needs recovery. Ignores unmanaged files. Returns false on any read error.
 bool matches_disk(const Fingerprint& fingerprint, const std::string& output_directory,
                   const std::string& tree_name);
-
-/// A difference between a generated directory and its manifest.
-struct Deviation {
-  std::string kind;        ///< "changed", "mode", "missing", "foreign", "converted", "conflict"
-  std::string path;        ///< relative to the generated directory; directories end in `/`
-  std::string owner = "";  ///< such as "service zookeeper"; "" for an unmanaged file
-  std::string what = "";   ///< an optional detail, such as "it is a symbolic link"
-};
-
-struct Verification {
-  std::size_t files = 0;              ///< number of generated files, including the manifest
-  std::vector<Deviation> deviations;  ///< sorted by path
-};
-
-/// Compares a generated directory with its manifest, without needing the sources.
-///
-/// Of the mode, only the executable bit is compared, because git stores nothing else. Reports an error and
-/// returns std::nullopt if the manifest is invalid.
-Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink);
 
 /// Returns true for the files that images/build.sh writes.
 bool is_script_output(const std::string& path);

@@ -128,7 +128,7 @@ class AppAddresses(Case):
 
     def test_the_address_is_an_edge_even_through_an_output(self):
         self.source(MARATHON + ONE_HOST + f"group relay {{ output url = {ENDPOINT} }}\n" + APP % "relay.url")
-        graph = self.herdc("build", "--print=graph").out
+        graph = self.herdc("check", "--print=graph").out
         self.assertIn("client reads api\n", graph)
         self.assertNotIn("client reads marathon", graph)
 

@@ -39,7 +39,7 @@ class Usage(Case):
 
     def test_wrong_values_and_too_many_words(self):
         self.cluster()
-        for words in [["build", "--print=modle"], ["build", "--color=pink"], ["build", "a", "b"], ["init", "a", "b"],
+        for words in [["check", "--print=modle"], ["build", "--color=pink"], ["build", "a", "b"], ["init", "a", "b"],
                       ["build", "-o"]]:
             result = self.herdc(*words)
             self.assert_code(result, 2)
@@ -183,11 +183,10 @@ class Build(Case):
         self.cluster()
         before = self.files()
         for phase in PHASES:
-            for command in ["build", "check"]:
-                result = self.herdc(command, f"--print={phase}")
-                self.assert_code(result, 0)
-                self.assertNotEqual(result.out, "")
-        self.assertIn("core/web.sh:1 <- cluster.herd:4", self.herdc("build", "--print=artifacts").out)
+            result = self.herdc("check", f"--print={phase}")
+            self.assert_code(result, 0)
+            self.assertNotEqual(result.out, "")
+        self.assertIn("core/web.sh:1 <- cluster.herd:4", self.herdc("check", "--print=artifacts").out)
         self.assertEqual(self.files(), before)
 
     def test_timings(self):

@@ -120,12 +120,6 @@ class Commands(Remote):
         self.replace('"infinity"', '"60"')
         self.assertRegex(self.output("plan", "--from", "old"), r"replace +service site on ops1 and ops2")
 
-    def test_verify(self):
-        self.run_command("build")
-        self.run_command("verify", "generated/demo")
-        self.write("generated/demo/core/site.sh", "edited\n")
-        self.assertIn("core/site.sh", str(self.run_command("verify", "generated/demo", code=1)))
-
     # Deploy
 
     def test_deploy(self):

@@ -91,7 +91,7 @@ class Inputs(Case):
 class Streams(Case):
     def test_full_output(self):
         self.cluster()
-        for words in [["build", "--print=model"], ["--help"], ["explain"]]:
+        for words in [["check", "--print=model"], ["--help"], ["explain"]]:
             result = self.herdc(*words, shell='"$@" >/dev/full')
             self.assert_code(result, 2)
             self.assertIn("cannot write", result.err)
@@ -116,7 +116,7 @@ class Streams(Case):
 
     def test_reader_that_goes_away(self):
         self.cluster()
-        result = self.herdc("build", "--print=artifacts", shell='"$@" | head -n 1')
+        result = self.herdc("check", "--print=artifacts", shell='"$@" | head -n 1')
         self.assertIn("<-", result.out)
 
 

@@ -219,7 +219,6 @@ class Conflicts(Apps):
                 self.git("config", "merge.conflictStyle", style)
                 self.assertLessEqual({"herd.manifest.json", "edge.cfg"}, self.merge("ours", "theirs", command))
                 self.assert_code(self.herdc("build", "--check", *self.options), 1)
-                self.assertIn("`herdc build` resolves this merge conflict", self.herdc("verify").out)
                 self.assert_build_resolves(foreign=["estate-production/marathon/notes.txt"])
                 self.git("add", "--update")
                 self.git(command, "--continue")
@@ -349,7 +348,6 @@ class LineEndings(Repository):
         self.clone_with_autocrlf()
         self.assertEqual(self.contents(), self.original)
         self.assertNotIn("HERD7029", self.build("--check").err)
-        self.assert_code(self.herdc("verify"), 0)
         self.build()
         self.assertEqual(self.git("status", "--porcelain").stdout, "")
 
@@ -390,10 +388,6 @@ class LineEndings(Repository):
         self.assert_one(result, "HERD7029")
         self.assertIn("core.autocrlf", result.err)
         self.assertNotIn("changed", result.out)
-        result = self.herdc("verify")
-        self.assert_code(result, 1)
-        self.assertEqual(result.out.count("core.autocrlf"), 1)
-        self.assertNotIn("changed  ", result.out)
         self.assertEqual(self.build().err.count("[HERD7029]"), 1)
         self.assertEqual(self.contents(), self.original)
 

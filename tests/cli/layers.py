@@ -124,7 +124,7 @@ environment staging {
         self.cluster(more=self.SOURCE)
 
     def layers(self, words, *more):
-        result = self.herdc("build", f"--print=layers", words, "--env", "staging", *more)
+        result = self.herdc("check", f"--print=layers", words, "--env", "staging", *more)
         self.assert_code(result, 0)
         self.assertFalse((self.directory / "generated").exists())
         return [" ".join(line.split()) for line in result.out.splitlines()]

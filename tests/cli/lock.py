@@ -13,7 +13,7 @@ class ProjectId(Case):
         self.write("cluster.herd", "cluster demo {}\n")
         first = self.after("lock")
         self.assertRegex(first, "^[0-9a-f]{32}$")
-        for options in [], ["--update"], ["--refresh=all"]:
+        for options in [], ["--update"]:
             self.assertEqual(self.after("lock", *options), first)
         self.cluster(more='allow HERD7001 because "offline"\n')
         self.assertEqual(self.after("build"), first)

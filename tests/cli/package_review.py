@@ -103,10 +103,10 @@ class Review(Remote):
 
     def test_a_moved_tag(self):
         self.accept()
-        for version, name in ("2", "vendor/tools"), ("3", "all"):
+        for version in "2", "3":
             self.release("v1", version)
-            self.assert_stops("--refresh", name)
-        self.assert_continues("--refresh", "all")
+            self.assert_stops("--refresh", "vendor/tools")
+        self.assert_continues("--refresh", "vendor/tools")
 
     def test_a_pinned_commit_with_other_files_than_those_that_were_reviewed(self):
         self.accept()
@@ -114,7 +114,7 @@ class Review(Remote):
         lock = self.locked()
         lock["git_packages"]["vendor/tools"]["commit"] = self.git("rev-parse", "HEAD")
         self.write("herd.lock", json.dumps(lock))
-        self.assert_stops("--refresh", "all")
+        self.assert_stops("--refresh", "vendor/tools")
 
     def test_an_accepted_version_is_restored_without_a_review(self):
         self.accept()

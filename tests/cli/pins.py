@@ -140,7 +140,7 @@ class Direct(Pins):
         for digest, name in zip(digests, files):
             self.assertIn(f"@{digest}", self.generated(name))
         for command in (["graph"], ["graph", "--format=svg"], ["blame", "generated/demo/core/db.sh"],
-                        ["build", "--print=model"]):
+                        ["check", "--print=model"]):
             self.assert_code(self.herdc(*command), 0)
 
     def test_a_handcrafted_image_is_refused_even_by_digest_and_from_a_trusted_publisher(self):
@@ -210,7 +210,7 @@ class Updates(Pins):
     def test_update_and_refresh_show_what_moved(self):
         self.run_lock()
         before = self.first
-        for words in ["--update"], ["--refresh", "postgres:16"], ["--refresh", "all"]:
+        for words in ["--update"], ["--refresh", "postgres:16"]:
             after = self.push(POSTGRES, edition=words)
             self.assertEqual(self.run_lock().out, "herd.lock is up to date\n")
             self.assertIn(f"updated {POSTGRES} {before} -> {after}", self.run_lock(*words).out)

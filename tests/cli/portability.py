@@ -28,7 +28,7 @@ class Portability(Case):
                 # `env` sets the environment of git. The program that it starts is in the trace too.
                 self.assertEqual([call for call in calls[1:] if not re.search(r'\["(git|env)"', call)], [])
         self.assertIn("--memory=65m", (self.directory / "generated/demo/core/web.sh").read_text())
-        self.assert_code(self.herdc("verify"), 0)
+        self.assert_code(self.herdc("build", "--check"), 0)
 
     def test_an_old_bash_is_refused(self):
         """The stand-in answers the question for its version as the Bash 3.2 of macOS would."""

@@ -215,7 +215,7 @@ test "t" {{ require contains(artifact("core/xx.sh").text, "secret") }}
             results = [self.herdc("build"), self.herdc("test"), self.herdc("test", "--format", "junit"),
                        self.herdc("check", "--print=layers", "xx.secrets")]
             for phase in "ast", "program", "model", "graph", "artifacts":
-                results.append(self.herdc("build", f"--print={phase}"))
+                results.append(self.herdc("check", f"--print={phase}"))
             for result in results:
                 self.assert_code(result, 0)
             tree = {str(path.relative_to(self.directory)): path.read_bytes()

@@ -14,7 +14,7 @@ isolate "$@"
 cp -r "$here/docker_client" "$WORK/project" # the core of examples/factual
 rm -rf "$WORK/project/generated"
 "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
-"$HERDC" build --print=model "$WORK/project/cluster.herd" >"$WORK/model"
+"$HERDC" check --print=model "$WORK/project/cluster.herd" >"$WORK/model"
 
 for number in 100 110 120; do
   host=ops$number

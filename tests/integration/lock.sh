@@ -61,7 +61,7 @@ grep -qx "FROM docker.io/tiny:1.0@$digest" generated/lock/images/small/Dockerfil
 cp -p herd.lock first.lock
 
 log "the other compile-time commands open no socket"
-for command in check 'build --check' 'plan --from .' test graph lineage verify \
+for command in check 'build --check' 'plan --from .' test graph lineage \
   'fmt --diff' 'blame images/small/Dockerfile'; do
   # shellcheck disable=SC2086 # the command has several words
   ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -e signal=none -o calls \

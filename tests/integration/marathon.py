@@ -2,7 +2,7 @@
 """Checks generated Marathon app definitions. Run by marathon.sh.
 
   marathon.py schema JSON…           Validates against a schema derived from the table of Marathon's fields
-  marathon.py model MODEL JSON…      Compares each value with `herdc build --print=model`
+  marathon.py model MODEL JSON…      Compares each value with `herdc check --print=model`
   marathon.py lines ARTIFACTS JSON…  Checks that each line has a source location
   marathon.py hostile TSV DIR LOCK   Checks that each hostile string is rejected or preserved, as the table specifies
 """

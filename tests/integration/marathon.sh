@@ -27,9 +27,9 @@ done
 "$here/marathon.py" schema "${documents[@]}" || status=1
 for project in tests/golden/marathon/wild tests/golden/marathon/options tests/golden/stdlib/chronos \
   tests/golden/marathon/several; do
-  "$HERDC" build --print=model "$project/cluster.herd" >"$WORK/model"
+  "$HERDC" check --print=model "$project/cluster.herd" >"$WORK/model"
   "$here/marathon.py" model "$WORK/model" "$project"/expected/*/marathon/*.json || status=1
-  "$HERDC" build --print=artifacts "$project/cluster.herd" >"$WORK/artifacts"
+  "$HERDC" check --print=artifacts "$project/cluster.herd" >"$WORK/artifacts"
   "$here/marathon.py" lines "$WORK/artifacts" "$project"/expected/*/marathon/*.json || status=1
 done
 "$here/marathon.py" hostile "$here/marathon_hostile.tsv" "$WORK" "$root/tests/golden/marathon/wild/herd.lock" ||

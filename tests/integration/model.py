@@ -1,4 +1,4 @@
-"""Parses `herdc build --print=model`, and derives the request that the Docker client must send.
+"""Parses `herdc check --print=model`, and derives the request that the Docker client must send.
 
 An unknown field of a service is an error, so that every value is compared.
 """

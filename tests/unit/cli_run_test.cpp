@@ -126,7 +126,7 @@ TEST_CASE("each phase prints a deterministic dump") {
   tool.files.add("herd.lock", lock);
   for (const auto& name : pipeline::phase_names()) {
     CAPTURE(name);
-    CHECK(tool.run({"build", "--print=" + name}) == exit_success);
+    CHECK(tool.run({"check", "--print=" + name}) == exit_success);
     const auto first = tool.out.str();
     CHECK_FALSE(first.empty());
     CHECK(tool.run({"check", "--print", name}) == exit_success);
@@ -170,7 +170,7 @@ TEST_CASE("usage errors do not throw") {
                                                                  {"build", "--color"},
                                                                  {"explain", "--all"},
                                                                  {"\x1b[31m"},
-                                                                 {"build", "--print="},
+                                                                 {"check", "--print="},
                                                                  {std::string(100'000, 'x')}}) {
     CHECK(tool.run(words) == exit_fatal);
     CHECK(tool.err.str().starts_with("herdc: "));

@@ -258,12 +258,11 @@ int write_all_environments(const Project& project, const std::string& directory,
 int run_build(const Options& options, Environment& environment) {
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
-  if (!options.layers.empty()) return print_layers(*project, options, environment);
   if (options.builds_images) {
     if (const int code = publish_images(*project, options, environment); code != exit_success) return code;
   }
   const auto directory = output_directory(*project, options);
-  if (!options.print && !options.timings && !options.verbose && !options.compare) {
+  if (!options.timings && !options.verbose && !options.compare) {
     if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
       for (const auto& tree : last->trees) {
         show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
@@ -277,14 +276,11 @@ int run_build(const Options& options, Environment& environment) {
   project->files = std::move(recording);
   const std::shared_ptr<CompiledProject> run = compile_project(*project, options, environment);
   environment.retained.push_back(run);
-  if (!options.print && tools::needs_environment(*run)) {
+  if (tools::needs_environment(*run)) {
     return options.compare ? compare_all_environments(*project, directory, options, environment)
                            : write_all_environments(*project, directory, options, environment);
   }
-  if (run->sink.has_errors() || options.print) {
-    if (options.print) environment.out << pipeline::print(run->compilation, *options.print);
-    return show_diagnostics(*run, options, environment);
-  }
+  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
   const auto ended = stopwatch(options, environment);
   if (options.compare) {
     const auto checked = tools::check_builds(*project, *run);

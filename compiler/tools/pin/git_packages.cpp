@@ -86,8 +86,7 @@ Status vendor_git_packages(const tools::Project& project, const pipeline::Compil
   auto lock = compilation.lock;
   if (!lock.usable) return success();  // reported by the next step
   for (const auto& [root, wanted] : compilation.program.git_packages) {
-    const bool refreshes = std::ranges::any_of(
-        settings.refresh, [&](const auto& name) { return name == root || name == "all"; });
+    const bool refreshes = settings.refreshes(root);
     const bool exists = project.files->status(root).kind != FileKind::missing;
     auto& pin = lock.git_packages[root];
     const bool is_pinned = pin.url == wanted.url && pin.tag == wanted.tag && !refreshes;

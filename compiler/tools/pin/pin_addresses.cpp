@@ -32,8 +32,7 @@ Result<std::string> resolve_name(const std::string& name, Environment& environme
 Status pin_addresses(const std::set<std::string>& names, const Settings& settings, sema::Lock& lock,
                      Environment& environment) {
   for (const auto& name : names) {
-    const auto is_selected = [&](const auto& word) { return word == name || word == "all"; };
-    if (lock.addresses.contains(name) && std::ranges::none_of(settings.refresh, is_selected)) continue;
+    if (lock.addresses.contains(name) && !settings.refreshes(name)) continue;
     const auto address = resolve_name(name, environment);
     if (!address) return address.failure();
     if (std::exchange(lock.addresses[name], *address) != *address && !settings.quiet) {

@@ -155,7 +155,7 @@ class ImagePinner {
 
   bool wants_update(const dockerfile::ImageName& name) const {
     return settings_.update || std::ranges::any_of(settings_.refresh, [&](const std::string& written) {
-             return written == "all" || names_image(written, name);
+             return names_image(written, name);
            });
   }
 

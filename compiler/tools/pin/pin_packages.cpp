@@ -156,8 +156,7 @@ bool pin_files(const std::vector<PinnedFile>& files, const Settings& settings, F
   std::set<std::string> seen;
   for (const auto& [name, key, resolve] : files) {
     const auto known = pins.find(key);
-    const bool updates = settings.update || std::ranges::count(settings.refresh, "all") > 0 ||
-                         std::ranges::count(settings.refresh, name) > 0;
+    const bool updates = settings.update || settings.refreshes(name);
     if (!seen.insert(key).second || (known != pins.end() && !updates)) continue;
     const auto pin = resolve(environment);
     if (!pin) {

@@ -33,10 +33,6 @@ struct Pinnable {
   std::map<std::string, std::string> packages;  ///< digests by directory
 };
 
-bool refresh_names(const Settings& settings, const std::string& name) {
-  return std::ranges::find(settings.refresh, name) != settings.refresh.end();
-}
-
 /// Returns the digests of the top-level packages by directory. Nested packages are part of their parent.
 std::map<std::string, std::string> packages_of(const sema::Program& program) {
   std::map<std::string, std::string> digests;
@@ -51,8 +47,7 @@ bool can_lock(const CompiledProject& run, const Settings& settings) {
   const auto& locked = run.compilation.lock.packages;
   const bool accepted = std::ranges::all_of(packages_of(run.compilation.program), [&](const auto& package) {
     const auto known = locked.find(package.first);
-    return known == locked.end() || known->second == package.second ||
-           refresh_names(settings, package.first) || refresh_names(settings, "all");
+    return known == locked.end() || known->second == package.second || settings.refreshes(package.first);
   });
   return accepted && std::ranges::all_of(run.sink.sorted(), [](const auto& d) {
            return !is_error(d.code.severity) || d.code.number == catalog::unlocked_package.code.number ||
@@ -121,9 +116,9 @@ std::optional<std::string> unknown_refresh(const Settings& settings, const Pinna
   for (const auto& deb : pinnable.debs) names.insert(deb.name);
   for (const auto& [root, digest] : pinnable.packages) names.insert(root);
   for (const auto& name : settings.refresh) {
-    if (name != "all" && !names.contains(name) &&
-        std::ranges::none_of(pinnable.third_party,
-                             [&](const auto& use) { return names_image(name, use.name); })) {
+    if (!names.contains(name) && std::ranges::none_of(pinnable.third_party, [&](const auto& use) {
+          return names_image(name, use.name);
+        })) {
       return artifact::advice(
           "`--refresh {}` does not match a base image, image or package; possible values are: {}", name,
           fmt::join(names, ", "));
@@ -135,7 +130,7 @@ std::optional<std::string> unknown_refresh(const Settings& settings, const Pinna
 /// Increments the rebuild counter of each refreshed image, which changes its tag and those of derived images.
 void force_rebuilds(const std::set<std::string>& images, const Settings& settings, sema::Lock& lock) {
   for (const auto& image : images) {
-    if (!refresh_names(settings, image)) continue;
+    if (!settings.refreshes(image)) continue;
     ++lock.rebuilds[image];
     for (auto& [tree, builds] : lock.builds) {
       for (const auto* architecture : topology::all_architectures) {

@@ -8,5 +8,5 @@ variant() {
   sed "${3-}" "$root/tests/support/herd.lock" >"$WORK/$1/herd.lock"
   sed "$2" "$here/mesos_slave/cluster.herd" >"$WORK/$1/cluster.herd"
   "$HERDC" build "$WORK/$1/cluster.herd" >"$WORK/$1.out" 2>&1 || fail "$1: $(cat "$WORK/$1.out")"
-  "$HERDC" build --print=model "$WORK/$1/cluster.herd" >"$WORK/$1/model" 2>/dev/null
+  "$HERDC" check --print=model "$WORK/$1/cluster.herd" >"$WORK/$1/model" 2>/dev/null
 }

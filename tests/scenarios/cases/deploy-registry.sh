@@ -29,7 +29,7 @@ wait $!
 tar -C "$home" -c .ssh | on "$desk" tar -C /root -x
 expect 0 "$desk" herdc init /root/shop --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
 on "$desk" sh -c 'echo cd /root/shop >/root/environment'
-expect 0 "$desk" herdc lock --refresh all # the mirror's base image is not the one that `herdc init` pins
+expect 0 "$desk" herdc lock --update # the mirror's base image is not the one that `herdc init` pins
 
 deploy() { expect 0 "$desk" herdc deploy --yes "$@"; }
 edit() { on "$desk" sed -i "$2" "$1"; } # FILE SCRIPT
