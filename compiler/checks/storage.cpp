@@ -291,8 +291,8 @@ void check_hidden_files(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// The rules about data directories and their owners need the `ImageSettings` of each base, which the
-/// herd.lock of an older herdc lacks.
+/// The rules about data directories and their owners need the `ImageSettings` of each base. A digest in
+/// the source pins an image without recording them.
 void check_recorded_settings(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
   for (const auto workload : all<Workload>(model)) {

@@ -27,7 +27,7 @@ is_empty() { # DIRECTORY
   [[ -z $(find "$1" \( -path "$1/lost+found" -o -path "$1/$marker" \) -prune -o ! -type d -print -quit) ]]
 }
 
-# An earlier version has backed up the marker too.
+# A manual backup may contain the marker, which does not count.
 latest_backup_has_files() {
   local id count
   id=$(find_latest_backup) || exit

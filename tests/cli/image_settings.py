@@ -52,7 +52,7 @@ class Settings(Plan):
         self.edit(('host_path = "/srv/db"', ""))
         self.assert_one(self.herdc("plan"), "HERD7036")
 
-    def test_HERD4147_an_older_lock(self):
+    def test_HERD4147_a_lock_without_settings(self):
         self.record({})
         result = self.herdc("build", "--locked")
         self.assert_code(result, 0)

@@ -68,9 +68,6 @@ add_container() {
 # is_running_state STATE: tests whether a container in this state has a process, or will have one by itself.
 is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
 
-# is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
-is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
-
 # has_finished ID: tests whether an inspected container has exited with status 0 by itself.
 has_finished() {
   local id=$1

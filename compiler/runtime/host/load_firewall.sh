@@ -83,20 +83,8 @@ load_chains() {
         echo "-A HERD-$hook -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN"
       done
       printf '%s\n' "$rules" COMMIT
-    } | "$program-restore" --wait --noflush || return
+    } | "$program-restore" --wait --noflush
   fi
-  remove_filter_chains "$program"
-}
-
-# remove_filter_chains iptables|ip6tables: removes the chains that earlier versions had in the table `filter`.
-remove_filter_chains() {
-  local program=$1 jump
-  "$program" --wait -S HERD-INPUT &>/dev/null || return 0
-  for jump in INPUT:HERD-INPUT DOCKER-USER:HERD-FORWARD; do
-    "$program" --wait -D "${jump%:*}" -j "${jump#*:}" 2>/dev/null
-    "$program" --wait -F "${jump#*:}" && "$program" --wait -X "${jump#*:}"
-  done
-  return 0
 }
 
 # list_table PROGRAM/TABLE: prints its chains as "-N CHAIN", and its rules.

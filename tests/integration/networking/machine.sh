@@ -129,13 +129,6 @@ for row in "iptables FORWARD 10.80.0.1 80 api" "ip6tables INPUT fd80::1 9100 age
   expect_script 0 "up to date" "$name" --status
 done
 
-log "the chains of an earlier version are removed"
-for jump in INPUT:HERD-INPUT DOCKER-USER:HERD-FORWARD; do
-  iptables -N "${jump#*:}" && iptables -A "${jump#*:}" -j DROP && iptables -I "${jump%:*}" -j "${jump#*:}"
-done
-/etc/herd/firewall/load
-check_isolation
-
 log "allow_from changes without a restart"
 edit 'host_port = 80, allow_from = "cluster"' 'host_port = 80, allow_from = "10.80.0.99/32"'
 expect_script 0 "-> 80/tcp from 10.80.0.99/32;" api --dry-run

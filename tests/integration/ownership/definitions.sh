@@ -53,18 +53,12 @@ expect 0 "$core/report.sh" --allow-data-change=dumps
 compile_job 'args = ["/busybox", "echo", "-v", "--mount=/out"]'
 expect 0 "$core/report.sh"
 
-for label in current unnumbered; do
-  log "a rollback restores the restart policy from a $label label, although the program has an option --restart"
-  compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never", "'$label'"|'
-  # shellcheck disable=SC2016 # it is the text of the script
-  if [[ $label != current ]]; then
-    sed -i 's/"--argument=$((i + 1))=/"/' "$sent/tree/runtime/service.sh" # as before version 1.0
-  fi
-  expect 0 "$core/db.sh"
-  compile production 's|"sleep", "9999"|"false"|'
-  expect 1 "$core/db.sh" --wait 3
-  [[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' \
-    db) == 'running always' ]] ||
-    fail "the previous container would not restart after a crash"
-  logged "argument 1: $([[ $label == current ]] && echo sh || echo none) -> false"
-done
+log "a rollback restores the restart policy, although the program has an option --restart"
+compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never"|'
+expect 0 "$core/db.sh"
+compile production 's|"sleep", "9999"|"false"|'
+expect 1 "$core/db.sh" --wait 3
+[[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' \
+  db) == 'running always' ]] ||
+  fail "the previous container would not restart after a crash"
+logged "argument 1: sh -> false"

@@ -37,7 +37,7 @@ run_job copy-restore
 assert_output "restored 1 file with 9 bytes in /srv/uploads"
 assert_restored
 
-log "a new disk keeps its own marker, also if an earlier version has backed up another one"
+log "a new disk keeps its own marker, also if a manual backup contains another one"
 repository=(--no-cache --repo=/backups --password-file=/run/secrets/key-first)
 marker=$(on ops100 cat /srv/uploads/.herd-volume)
 write_file ops100 /srv/uploads/.herd-volume <<<'e2e other ops110'
