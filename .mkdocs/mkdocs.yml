@@ -165,6 +165,7 @@ nav:
           - decisions/README.md
           - decisions/compiler.md
           - decisions/language.md
+          - decisions/commands.md
           - decisions/output.md
           - decisions/runtime.md
           - decisions/containers.md
