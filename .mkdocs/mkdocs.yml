@@ -96,7 +96,6 @@ nav:
           - how-to/break-in.md
           - how-to/zookeeper.md
           - how-to/upgrade-debian.md
-          - how-to/upgrade-docker.md
           - how-to/troubleshoot.md
           - how-to/leave.md
   - Reference:

@@ -1,5 +1,5 @@
 # A new version of docker.io is released. No host upgrades automatically, and the procedure in
-# docs/how-to/upgrade-docker.md upgrades one host at a time. The new package is Debian's own, with a higher version
+# docs/how-to/operations.md upgrades one host at a time. The new package is Debian's own, with a higher version
 # number.
 
 # Repackages the installed docker.io, like dpkg-repack. Uses Debian's /etc/default/docker instead of the test host's, so
