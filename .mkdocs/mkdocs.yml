@@ -161,6 +161,7 @@ nav:
       - contributing/adding_a_diagnostic.md
       - contributing/adding_a_backend.md
       - contributing/adding_a_stdlib_service.md
+      - contributing/internal_formats.md
       - Design decisions:
           - decisions/README.md
           - decisions/compiler.md
