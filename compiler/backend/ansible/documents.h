@@ -14,8 +14,8 @@ namespace herdc::ansible {
 artifact::Document inventory(const backend::Input& input);
 
 /// Adds `ansible/cluster.json`, and a file in `ansible/cluster.d` for each service. They list what the role
-/// and the first boot deploy. `tree` holds the files of the other backends. docs/reference/ansible.md
-/// describes the format.
+/// and the first boot deploy. `tree` holds the files of the other backends.
+/// docs/contributing/internal_formats.md describes the format.
 void add_resources(const backend::Input& input, artifact::Tree& tree);
 
 /// Adds `awaits_data` or `peer_ports` to `root`, the file of `service` in `ansible/cluster.d`, if a first

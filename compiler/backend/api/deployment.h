@@ -15,7 +15,7 @@
 namespace herdc::backend {
 
 /// The generated script through which `herdc deploy`, the playbook and a first boot change a host.
-/// docs/reference/host-reports.md describes its interface.
+/// docs/contributing/internal_formats.md describes its interface.
 inline constexpr const char* host_script = "machines/deploy.sh";
 /// The module of the runtime that `host_script` imports.
 inline constexpr const char* host_script_module = "deploy/main";

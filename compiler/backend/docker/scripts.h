@@ -21,7 +21,7 @@ struct Identity {
   Span span;         ///< Of the cluster.
 };
 
-/// Renders machines/deploy.sh, which docs/reference/host-reports.md describes.
+/// Renders machines/deploy.sh, which docs/contributing/internal_formats.md describes.
 artifact::Lines deploy_script(Span cluster);
 
 /// Renders hosts.conf, which lists the hosts and their addresses, as ranges where possible.

@@ -4,7 +4,7 @@
 #include "compiler/tools/project/project.h"
 
 /// The builds that the hosts record instead of herd.lock. Root on a host can change that record, so a build
-/// counts only with the signature of a key that the repository lists. docs/reference/lock.md has the format.
+/// counts only with the signature of a key that the repository lists.
 namespace herdc::deploy {
 
 using pipeline::signers_file;

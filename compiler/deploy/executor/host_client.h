@@ -7,7 +7,7 @@
 
 namespace herdc::deploy {
 
-/// The operations of one host, which docs/reference/host-reports.md describes. No other code knows their
+/// The operations of one host, which compiler/runtime/deploy/main.sh implements. No other code knows their
 /// names and the order of their arguments. Each method sends one command, and waits for its answer.
 class HostClient {
  public:

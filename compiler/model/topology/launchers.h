@@ -8,7 +8,7 @@
 #include "compiler/model/schema/engines.h"
 
 /// The calls of ENGINE/launch.sh with which herdc deploys, examines and runs the apps and jobs on schedulers.
-/// docs/reference/host-reports.md describes the interface that all of these scripts have.
+/// docs/reference/launchers.md describes the interface that all of these scripts have.
 namespace herdc::topology {
 
 /// The launcher of one scheduler.
