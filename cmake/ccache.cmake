@@ -2,7 +2,7 @@
 #
 # CCACHE_DEPEND hashes the headers themselves. By default, ccache hashes the preprocessed text, which has no comments,
 # and so returns a stale precompiled header after a comment is edited. GCC identifies a `#pragma once` file by its
-# contents, so it would then include the edited header again and report redefinitions (tests/architecture/ccache.sh).
+# contents, so it would then include the edited header again and report redefinitions (tests/lint/ccache.sh).
 find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER

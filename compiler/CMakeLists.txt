@@ -1,5 +1,5 @@
 # Each layer may include those named here and nothing else; docs/architecture.md holds the same table and
-# tests/architecture/layers.py compares both with the sources.
+# tests/lint/layers.py compares both with the sources.
 
 herdc_library(support)
 herdc_layer(support/base FENCE ${NETTLE} ${RE2} ${UTF8PROC} nlohmann_json::nlohmann_json yaml-cpp)

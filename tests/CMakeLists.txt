@@ -33,7 +33,7 @@ herdc_unit_tests(unit_frontend herdc_pipeline
 herdc_unit_tests(unit_backend herdc_pipeline checks artifact images pipeline docker mesos marathon haproxy diff)
 herdc_unit_tests(unit_commands herdc_cli output diagram tools lsp executor checkout cli)
 
-foreach(topic support output blame integration golden diagnostics language cli lsp architecture light scenarios fuzz
-              harness runner runtime style)
+foreach(topic support output blame integration golden diagnostics language cli lsp lint light scenarios fuzz
+              harness runner runtime)
   add_subdirectory(${topic})
 endforeach()

@@ -82,7 +82,7 @@ work=$HERDC_FRESH
 root=$work/root
 
 log "a minimal Debian $release"
-tarball=$(tests/debian.sh "$release")
+tarball=$(tests/harness/debian.sh "$release")
 mkdir "$root"
 tar --numeric-owner -C "$root" -xf "$tarball"
 

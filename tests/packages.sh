@@ -40,7 +40,7 @@ test_set=(
   iproute2 openssh-client # `herdc init` looks for an address and creates keys
   python3-yaml            # reads generated inventories and Compose files
   bats jq                 # the unit tests of the runtime
-  shfmt                   # the syntax trees for tests/architecture/modules.py and tests/style/check.py
+  shfmt                   # the syntax trees for tests/lint/modules.py and tests/lint/style.py
 )
 
 integration_set=(
@@ -71,7 +71,7 @@ integration_set=(
   bind9 bind9-utils bind9-dnsutils                 # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc                          # the consumer of dhcp/, and a DHCP client
   nginx-light                                      # serves dns/, dhcp/ and pxe/ from git
-  containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
+  containerd containernetworking-plugins conntrack # a Kubernetes node; tests/harness/conda.sh installs the rest
   busybox-static                                   # small images for Nomad and Kubernetes
   fdisk e2fsprogs dosfstools                       # disk images for the installer's decision about disks
 )

@@ -24,7 +24,7 @@ for job in ${HERDC_BENCH_JOBS-}; do
 done
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
 cgroup=$cgroups/${WORK##*/} # the workstation's; each server has this name with a suffix
-compose=$("$root/tests/conda.sh" docker-compose)/docker-compose
+compose=$("$harness/conda.sh" docker-compose)/docker-compose
 
 # --- The machines ---
 

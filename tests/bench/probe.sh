@@ -3,9 +3,9 @@
 # three times as long. Requires root; $HERDC is the compiler.
 set -euo pipefail
 self=$(realpath "${BASH_SOURCE[0]}")
-(($# > 0)) || exec "${self%/*}/../integration/ownership.sh" "$self"
-# shellcheck source=tests/integration/ownership/lib.sh
-source "${self%/*}/../integration/ownership/lib.sh"
+(($# > 0)) || exec "${self%/*}/../integration/services/ownership.sh" "$self"
+# shellcheck source=tests/integration/services/ownership/caller.sh
+source "${self%/*}/../integration/services/ownership/caller.sh"
 
 services=(db web{1..9}) commands=('setup:box=machines/box/prepare.sh --dry-run')
 compile production "/^job dump/,\$c $(printf 'service web%d from sleeper { ports { http = 808%d } }\\n' {1..9}{,})"

@@ -17,7 +17,7 @@ from client import PROXY, ask, until
 from proxy import Proxy
 from proxy_backends import VERSION, Marathon
 
-INTEGRATION = Path(__file__).parent.parent / "integration"
+PROXY_RIG = Path(__file__).parent.parent / "integration/proxy/haproxy"
 WORK, HERDC = Path(sys.argv[1]), sys.argv[2]
 ROUTES, TASKS, INTERVAL = 5000, 2000, 2
 
@@ -48,12 +48,12 @@ def build(source):
     for directory in (project, WORK / "tree"):
         shutil.rmtree(directory, ignore_errors=True)
     project.mkdir()
-    shutil.copy(INTEGRATION / "haproxy/herd.lock", project)
+    shutil.copy(PROXY_RIG / "herd.lock", project)
     (project / "cluster.herd").write_text(HEADER + source)
     built = subprocess.run([HERDC, "build", project / "cluster.herd"], capture_output=True, text=True)
     assert built.returncode == 0, built.stderr
     shutil.copytree(project / "generated/bench", WORK / "tree")
-    subprocess.run([INTEGRATION / "haproxy/install.sh", WORK / "tree"], check=True)
+    subprocess.run([PROXY_RIG / "install.sh", WORK / "tree"], check=True)
 
 
 def requests_per_second(port, host, path):

@@ -1,6 +1,6 @@
 """Tests the formats that `herdc audit` reads, the levels that it reports and its exit status.
 
-tests/integration/audit.sh tests the same with real engines and their archives.
+tests/integration/images/audit.sh tests the same with real engines and their archives.
 """
 import json
 import re

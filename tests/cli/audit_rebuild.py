@@ -1,6 +1,6 @@
 """Tests the comparison of `herdc audit --rebuild`, with a fake Docker client that "builds" a prepared archive.
 
-tests/integration/pets.sh and tests/integration/rebuild.sh use a real engine.
+tests/integration/images/pets.sh and tests/integration/images/rebuild.sh use a real engine.
 """
 import json
 import os

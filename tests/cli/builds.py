@@ -67,7 +67,7 @@ class Builds(Case):
                     for path in sorted((self.directory / TREE / "images/build.d").iterdir()))
 
     def built(self, tool="a", web="b", pushed="d"):
-        """Fakes the output of `images/build.sh --bundle`. tests/integration/images.sh tests the real script.
+        """Fakes the output of `images/build.sh --bundle`. tests/integration/images/images.sh tests the real script.
 
         Each letter stands for one build, whose ID is stored in `self.ids`.
         """

@@ -1,5 +1,5 @@
 """Tests devices, GPUs, privileges, name resolution, logging drivers and `docker_flags`. The real Docker client judges
-their meaning in tests/integration/docker_client.sh."""
+their meaning in tests/integration/services/docker_client.sh."""
 import re
 
 from herdc import Case, main

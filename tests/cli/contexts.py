@@ -1,6 +1,6 @@
 """Which files of a directory reach a build context, and whether herdc and images/build.sh agree on its digest.
 
-tests/integration/contexts.sh compares the selection with Docker's.
+tests/integration/images/contexts.sh compares the selection with Docker's.
 """
 import base64
 import json

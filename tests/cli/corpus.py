@@ -1,4 +1,4 @@
-"""Injects each error of tests/corpus/mistakes.txt into an example and checks that it is reported once, in place."""
+"""Injects each error of tests/cli/corpus/mistakes.txt into an example and checks that it is reported once, in place."""
 import json
 import os
 import re
@@ -55,7 +55,7 @@ class Mistake:
 
 
 def mistakes():
-    rows = (ROOT / "tests/corpus/mistakes.txt").read_text().splitlines()
+    rows = (ROOT / "tests/cli/corpus/mistakes.txt").read_text().splitlines()
     return [Mistake(row) for row in rows if row and not row.startswith("#")]
 
 

@@ -8,7 +8,7 @@ Each page runs from top to bottom in its own git repository. The tags after a co
     bash excerpt FILE    Its lines must occur in FILE, in order.
     sh                   Run; must succeed.
     console              Each `$ ` line is run and must print the lines below it. With `fails`, it must exit with 1.
-    sh host              Needs Docker. Scripts and options must exist; tests/integration/tutorial.sh runs the
+    sh host              Needs Docker. Scripts and options must exist; tests/integration/commands/tutorial.sh runs the
                          tutorial's.
     sh quickstart        Run on a new server by tests/scenarios/cases/deploy-quickstart.sh.
     sh repository        Builds herdc. The scripts must exist; tests/fresh.sh runs the README's.

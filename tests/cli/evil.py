@@ -1,4 +1,4 @@
-"""Checks the expected outcome of each row of tests/integration/evil.tsv in every field that accepts such a string.
+"""Checks the expected outcome of each row of tests/harness/strings/evil.tsv in every field that accepts such a string.
 
 Fields come from compiler/model/schema/blocks.def, so a new field is tested automatically."""
 import json
@@ -12,8 +12,8 @@ import unittest
 
 from herdc import BASES, ROOT, Case, main, reference
 
-sys.path.insert(0, str(ROOT / "tests/integration"))
-from hostile import evil_rows, literal  # noqa: E402
+sys.path.insert(0, str(ROOT / "tests/harness/python"))
+from hostile_strings import evil_rows, literal  # noqa: E402
 
 BASE = b"""\
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
@@ -125,7 +125,7 @@ def shown(text):
     return re.sub(r"[\x00-\x1f\x7f-\x9f\u2028\ufeff]", lambda c: "\\u{%x}" % ord(c[0]), quoted)
 
 
-ROWS = list(evil_rows(ROOT / "tests/integration/evil.tsv"))
+ROWS = list(evil_rows(ROOT / "tests/harness/strings/evil.tsv"))
 
 
 class Evil(Case):

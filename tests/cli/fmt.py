@@ -18,7 +18,7 @@ def repository_files():
 
 class Form(Case):
     def test_pairs(self):
-        cases = sorted((ROOT / "tests/format").iterdir())
+        cases = sorted((ROOT / "tests/cli/format").iterdir())
         self.assertTrue(cases)
         for case in cases:
             with self.subTest(case.name):
@@ -43,7 +43,7 @@ class Form(Case):
 
 
 class Repository(Case):
-    """All user-facing sources are formatted. The exceptions are the inputs in `tests/format`, the annotated
+    """All user-facing sources are formatted. The exceptions are the inputs in `tests/cli/format`, the annotated
     inputs in `tests/diagnostics`, and vendored packages."""
 
     def test_files(self):

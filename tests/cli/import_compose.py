@@ -1,4 +1,4 @@
-"""Tests what `herdc import compose` learns from the real Compose and git. tests/integration/import.sh runs it."""
+"""Tests what `herdc import compose` learns from the real Compose and git. The test integration/import runs it."""
 import os
 import random
 import string

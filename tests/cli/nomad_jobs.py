@@ -1,4 +1,4 @@
-"""Tests the computed parts of Nomad jobs, and their plans. A real Nomad runs them in integration/nomad_launch.sh."""
+"""Tests the computed parts of Nomad jobs, and their plans. A real Nomad runs them in integration/nomad_launch."""
 import json
 
 from herdc import ROOT, main

@@ -1,5 +1,5 @@
 """Tests the pins, verdicts and provenance of third-party images. A fake skopeo serves them from a file;
-tests/integration/pins.sh uses a real registry."""
+tests/integration/images/pins.sh uses a real registry."""
 import hashlib
 import json
 import subprocess

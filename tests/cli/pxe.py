@@ -4,7 +4,7 @@ import subprocess
 
 from herdc import ROOT, Case, main
 
-SOURCE = (ROOT / "tests/integration/netboot/source.herd").read_text()
+SOURCE = (ROOT / "tests/integration/provisioning/netboot/source.herd").read_text()
 
 
 class Pxe(Case):

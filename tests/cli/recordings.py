@@ -10,7 +10,7 @@ import sys
 
 from herdc import ROOT, Case, main
 
-sys.path.append(str(ROOT / "tests/integration"))
+sys.path.append(str(ROOT / "tests/integration/schedulers"))
 from launch_fixture import CLUSTER, Fixture  # noqa: E402
 
 

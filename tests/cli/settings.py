@@ -1,5 +1,5 @@
-"""Tests how `settings` become environment variables. The real servers read them in tests/integration/stdlib.sh and
-registry.sh."""
+"""Tests how `settings` become environment variables. The real servers read them in the tests integration/stdlib and
+integration/registry."""
 import json
 
 from herdc import Case, main

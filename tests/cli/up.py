@@ -1,4 +1,4 @@
-"""The Compose project of `herdc up`. tests/integration/compose.sh runs it on a real engine."""
+"""The Compose project of `herdc up`. tests/integration/commands/compose.sh runs it on a real engine."""
 import os
 import re
 import shutil

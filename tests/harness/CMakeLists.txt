@@ -1,1 +1,1 @@
-herdc_test(harness/helpers SET extended COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/helpers.sh)
+herdc_test(harness/assertions SET extended COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_assertions.sh)

@@ -2,9 +2,8 @@
 # Usage: run.sh NAME|PATH [SECTION…]
 # Runs the test cases/NAME.sh, or the one in PATH, on light hosts. See tests/README.md for how to write one.
 set -euo pipefail
-light=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# shellcheck source=tests/integration/lib.sh
-source "$light/../integration/lib.sh"
+# shellcheck source=tests/harness/sandbox.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../harness/sandbox.sh"
 
 case_file=$light/cases/$1.sh
 if [[ $1 == */* ]]; then
@@ -15,22 +14,21 @@ require_herdc
 require "$docker" dockerd busybox curl git ip iptables jq
 isolate "$@"
 
-scenarios=$root/tests/scenarios
 source=$WORK/cluster
 tree=$source/generated/e2e
 disks=$WORK/disks
-# shellcheck source=tests/integration/engine/lib.sh
-source "$here/engine/lib.sh"
-# shellcheck source=tests/scenarios/fixtures.sh
-source "$scenarios/fixtures.sh"
-# shellcheck source=tests/scenarios/machines.sh
-source "$scenarios/machines.sh"
-# shellcheck source=tests/scenarios/lib.sh
-source "$scenarios/lib.sh"
-# shellcheck source=tests/scenarios/deploy/lib.sh
-source "$scenarios/deploy/lib.sh"
-# shellcheck source=tests/light/lib.sh
-source "$light/lib.sh"
+# shellcheck source=tests/harness/dockerd.sh
+source "$harness/dockerd.sh"
+# shellcheck source=tests/harness/images.sh
+source "$harness/images.sh"
+# shellcheck source=tests/harness/hosts.sh
+source "$harness/hosts.sh"
+# shellcheck source=tests/harness/scenario.sh
+source "$harness/scenario.sh"
+# shellcheck source=tests/harness/deploy.sh
+source "$harness/deploy.sh"
+# shellcheck source=tests/harness/light_hosts.sh
+source "$harness/light_hosts.sh"
 
 # The first process of a PID namespace would ignore the signal of `abort`.
 (

@@ -7,8 +7,8 @@
 # Use a new Debian 12 virtual machine (amd64, systemd, 4 CPUs, 8 GiB) on a private network. The script installs Docker
 # and a Mesos agent, leaves everything running, and opens ports on which anyone can run commands as root.
 set -euo pipefail
-# shellcheck source=tests/integration/lib.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../integration/lib.sh"
+# shellcheck source=tests/harness/sandbox.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../harness/sandbox.sh"
 
 [[ ${1-} == --disposable-machine ]] ||
   fail "this script changes the machine; read its header, then pass --disposable-machine"

@@ -1,4 +1,4 @@
-"""Writes the table "What has been tested" in docs/limitations.md, from tests/evidence.toml and the record.
+"""Writes the table "What has been tested" in docs/limitations.md, from tests/runner/evidence.toml and the record.
 
 After an edit of the rows, run `python3 -B tests/runner/evidence.py BUILD_DIRECTORY`.
 """
@@ -9,9 +9,9 @@ import tomllib
 import ctest
 import record
 
-ROWS = "tests/evidence.toml"
+ROWS = "tests/runner/evidence.toml"
 PAGE = "docs/limitations.md"
-BEGIN = "<!-- Generated from tests/evidence.toml and tests/passed.tsv. -->\n"
+BEGIN = "<!-- Generated from tests/runner/evidence.toml and tests/passed.tsv. -->\n"
 END = "<!-- End of the generated table. -->\n"
 
 

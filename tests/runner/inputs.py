@@ -1,4 +1,4 @@
-"""Computes the key of a recorded test from the inputs that tests/inputs.toml declares for it."""
+"""Computes the key of a recorded test from the inputs that tests/runner/inputs.toml declares for it."""
 import fnmatch
 import hashlib
 import os
@@ -29,7 +29,7 @@ class Inputs:
 
     def __init__(self, root):
         self.root = root
-        self.declarations = tomllib.loads((root / "tests/inputs.toml").read_text())
+        self.declarations = tomllib.loads((root / "tests/runner/inputs.toml").read_text())
         ignored = [_compile(pattern) for pattern in self.declarations["ignored"]]
         self.files = [path for path in list_files(root) if not any(pattern.match(path) for pattern in ignored)]
         self._matches = {}
@@ -65,7 +65,7 @@ class Inputs:
         """Returns all inputs of a test. Raises UndeclaredTest if it has no entry."""
         entries = self._entries(name)
         if not entries:
-            raise UndeclaredTest(f"{name} is a recorded test, so tests/inputs.toml must declare its inputs")
+            raise UndeclaredTest(f"{name} is a recorded test, so tests/runner/inputs.toml must declare its inputs")
         return self.own_files(name).union(*(self.matches(pattern) for patterns in entries for pattern in patterns))
 
     def key(self, name):

@@ -1,4 +1,4 @@
-"""Checks tests/inputs.toml and tests/evidence.toml against the tests of the build directory in the first argument."""
+"""Checks inputs.toml and evidence.toml against the tests of the build directory in the first argument."""
 import fnmatch
 import re
 import sys
@@ -15,8 +15,8 @@ TESTS = recorded(ctest.list_tests(sys.argv.pop(1)))
 INPUTS = Inputs(ROOT)
 
 # The directories that the harness has variables for.
-DIRECTORIES = {"root": "", "here": "tests/integration/", "fakes": "tests/fakes/", "scenarios": "tests/scenarios/"}
-SHELL_PATH = re.compile(r"\$(root|here|fakes|scenarios)\"?/([\w./-]+)")
+DIRECTORIES = {"root": "", **{name: f"tests/{name}/" for name in ("fakes", "harness", "integration", "scenarios")}}
+SHELL_PATH = re.compile(rf"\$({'|'.join(DIRECTORIES)})\"?/([\w./-]+)")
 PYTHON_PATH = re.compile(r'ROOT / "([\w./-]+)"')
 MODULE = re.compile(r"\bstd\.([a-z]+)")
 
@@ -58,7 +58,7 @@ class Declarations(unittest.TestCase):
                 self.assertEqual(named - declared - self.loaded_on_demand(test), set())
 
     def loaded_on_demand(self, test):
-        return set() if test.name.startswith("scenarios/deploy-") else {"tests/scenarios/deploy/lib.sh"}
+        return set() if test.name.startswith("scenarios/deploy-") else {"tests/harness/deploy.sh"}
 
     def test_the_library_modules_that_a_test_runs_are_declared(self):
         for test in TESTS:

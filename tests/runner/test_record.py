@@ -29,7 +29,7 @@ FILES = {
         endforeach()
         herdc_test(slow/random SET soak COMMAND true)
         herdc_test(fast/missing SET extended COMMAND no-such-program)""",
-    "tests/inputs.toml": """
+    "tests/runner/inputs.toml": """
         ignored = []
         own = { slow = ["NAME.sh"] }
         groups = { shared = ["library"] }

@@ -22,7 +22,7 @@ new_host() {
   if [[ ! -d $stub_programs ]]; then
     create_stub_programs
     link_runtime
-    "$repository/tests/architecture/host_files.py" --pattern >"$layout_pattern"
+    "$repository/tests/lint/host_files.py" --pattern >"$layout_pattern"
   fi
   rm -rf "$world"
   mkdir -p "$HERD_ROOT"/{etc,proc} "$GENERATED/core" "$FAKE/bin"

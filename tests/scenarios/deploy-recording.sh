@@ -7,7 +7,7 @@ machines=(ops100 ops110)
 start_machines
 init_starter
 change cluster.herd $'env    = database\n  ports' $'env    = merge(database, { LOG_LEVEL = "info" })\n  ports'
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 deploy --build-network host
 commit "Add the shop"
 

@@ -3,17 +3,16 @@
 # Runs the scenario cases/NAME.sh, or the one in PATH, on three new virtual hosts. By default, all of its sections run.
 # See tests/README.md for how to write one.
 set -euo pipefail
-scenarios=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# shellcheck source=tests/integration/lib.sh
-source "$scenarios/../integration/lib.sh"
-# shellcheck source=tests/integration/engine/lib.sh
-source "$here/engine/lib.sh"
-# shellcheck source=tests/scenarios/fixtures.sh
-source "$scenarios/fixtures.sh"
-# shellcheck source=tests/scenarios/machines.sh
-source "$scenarios/machines.sh"
-# shellcheck source=tests/scenarios/lib.sh
-source "$scenarios/lib.sh"
+# shellcheck source=tests/harness/sandbox.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../harness/sandbox.sh"
+# shellcheck source=tests/harness/dockerd.sh
+source "$harness/dockerd.sh"
+# shellcheck source=tests/harness/images.sh
+source "$harness/images.sh"
+# shellcheck source=tests/harness/hosts.sh
+source "$harness/hosts.sh"
+# shellcheck source=tests/harness/scenario.sh
+source "$harness/scenario.sh"
 
 # keep_logs WORK: saves the logs of a failed scenario before its work directory is removed.
 keep_logs() {
@@ -64,8 +63,8 @@ set_up() {
 run_scenario() {
   scenario_pid=$BASHPID                # for `abort`
   if [[ $scenario == deploy-* ]]; then # these create their own hosts
-    # shellcheck source=tests/scenarios/deploy/lib.sh
-    source "$scenarios/deploy/lib.sh"
+    # shellcheck source=tests/harness/deploy.sh
+    source "$harness/deploy.sh"
   else
     set_up
   fi

@@ -2,8 +2,8 @@
 require wg wireguard-go conntrack socat ansible-playbook
 start_light_hosts ops100 ops110 ops120 ops130
 machines=(ops100 ops110 ops120)
-# shellcheck source=tests/scenarios/deploy/capture.sh
-source "$scenarios/deploy/capture.sh"
+# shellcheck source=tests/harness/rigs/capture.sh
+source "$harness/rigs/capture.sh"
 cp "$light/cases/encryption/peer.sh" "$source/web/serve.sh"
 change cluster.herd 100..130 100..120
 change cluster.herd 'cluster e2e {' 'cluster e2e { encryption = false,'

@@ -1,8 +1,8 @@
 # Which copy of the data owns the backups: PostgreSQL and uploads move, are restored while their host is away, and meet
 # blank hosts. The project is that of move-database, with a migration.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
-# shellcheck source=tests/light/writes/lib.sh
-source "$light/writes/lib.sh"
+# shellcheck source=tests/light/writes/load.sh
+source "$light/writes/load.sh"
 create_sftp_keys
 echo hunter2 | tee "$source/secrets/db" >"$source/secrets/backup"
 cp -r "$light/project/web" "$source/"

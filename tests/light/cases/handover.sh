@@ -2,7 +2,7 @@
 # under load. A handover that fails is undone, and no upload that was acknowledged is ever lost.
 require python3
 start_light_hosts ops100 ops110
-cp "$light/handover/respond.sh" "$source/web/"
+cp "$light/cases/handover/respond.sh" "$source/web/"
 printf '%s\n' 'COPY respond.sh /bin/' 'CMD ["nc", "-ll", "-p", "8080", "-e", "sh", "/bin/respond.sh"]' \
   >>"$source/web/Dockerfile"
 declare_proxy_image
@@ -25,7 +25,7 @@ deploy
 
 mkdir -p "${requests%/*}"
 for host in "${machines[@]}"; do
-  start "load-$host" nsenter --net="$switch" "$light/handover/load.py" "$requests" "$(address_of "$host")"
+  start "load-$host" nsenter --net="$switch" "$light/cases/handover/load.py" "$requests" "$(address_of "$host")"
 done
 
 # responses PATH_PATTERN: prints the distinct "STATUS BODY" of the requests since `begin_case`.

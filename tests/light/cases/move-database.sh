@@ -1,8 +1,8 @@
 # PostgreSQL with 1 GB of data and a service with uploads move to another host under a load of writes. Then that host
 # is lost, and both come back from their backups. Each takes one edit and one command.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
-# shellcheck source=tests/light/writes/lib.sh
-source "$light/writes/lib.sh"
+# shellcheck source=tests/light/writes/load.sh
+source "$light/writes/load.sh"
 require psql
 create_sftp_keys
 echo hunter2 | tee "$source/secrets/db" >"$source/secrets/backup"

@@ -1,7 +1,7 @@
 # After each step of a move under load, herdc is killed, or one of the hosts loses its power. The same command then ends
 # with exactly one copy that a service can use, which has every acknowledged write. Arguments select among the faults.
-# shellcheck source=tests/light/writes/lib.sh
-source "$light/writes/lib.sh"
+# shellcheck source=tests/light/writes/load.sh
+source "$light/writes/load.sh"
 start_light_hosts ops100 ops110
 accept_writes
 declare_in_project <<'END'

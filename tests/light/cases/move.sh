@@ -1,6 +1,6 @@
 # `herdc deploy --move` with the real rsync, under a load of writes. The commands are those of docs/how-to/move-data.md.
-# shellcheck source=tests/light/writes/lib.sh
-source "$light/writes/lib.sh"
+# shellcheck source=tests/light/writes/load.sh
+source "$light/writes/load.sh"
 require getfacl getfattr getcap
 start_light_hosts ops100 ops110 ops120
 accept_writes

@@ -1,6 +1,6 @@
 # The playbook refuses what it cannot do safely, and stops at a version that fails a check. This test uses the newest
 # Ansible; scenarios/deploy-ansible uses Debian's.
-ansible=$("$root/tests/conda.sh" ansible-newest) || exit
+ansible=$("$harness/conda.sh" ansible-newest) || exit
 start_light_hosts ops100 ops110
 declare_proxy_image
 declare_in_project <<'END'

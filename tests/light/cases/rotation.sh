@@ -12,11 +12,11 @@ declared=$(grep -oP '^ *(param \K\S+(?= *: [a-z(]*secret\b)|secret \K[a-z-]+)' "
 assert_equal "the secrets of the library" "$(printf '%s\n' "${covered[@]}" | sort)" \
   "$(sed -E 's|.*/(.*)\.herd|\1|' <<<"$declared" | sort)"
 
-rclone=$("$root/tests/conda.sh" rclone)/rclone
+rclone=$("$harness/conda.sh" rclone)/rclone
 mkdir -p "$source" "$WORK"/{old,new,s3/bucket}
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/host_key"
 cut -d ' ' -f 1,2 "$WORK/host_key.pub" | tr -d '\n' >"$source/host_key.pub"
-use_library <"$light/rotation.herd"
+use_library <"$light/cases/rotation/cluster.herd"
 start_light_hosts ops100
 address=$(address_of ops100)
 

@@ -11,7 +11,7 @@ write_context() {
     2>/dev/null | tar --extract --directory="$directory"
   ldd /usr/bin/python3 "$library"/lib-dynload/_sqlite3.* | grep -oE '/[^ ]+[^: ] ' | sort -u |
     xargs cp --parents --target-directory="$directory"
-  cp "$light/notes/app.py" "$directory/"
+  cp "$light/cases/shared-volumes/app.py" "$directory/"
   printf '%s\n' 'FROM scratch' 'COPY root /' 'VOLUME /uploads' 'CMD ["/usr/bin/python3", "/app.py"]' \
     >"$source/notes/Dockerfile"
 }

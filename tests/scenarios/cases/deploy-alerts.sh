@@ -1,7 +1,7 @@
 # The alerts of examples/database, with a real webhook receiver: each failure gives exactly one message, and one when it
 # is repaired. Independent failures happen at the same time, which is faster.
-# shellcheck source=tests/scenarios/deploy/database.sh
-source "$scenarios/deploy/database.sh"
+# shellcheck source=tests/harness/rigs/database.sh
+source "$harness/rigs/database.sh"
 received=$WORK/received
 mkdir "$received" && touch "$received/webhook"
 start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"

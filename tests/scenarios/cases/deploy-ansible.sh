@@ -24,7 +24,7 @@ service worker {
   ready   = 1s
   secrets = [settings]
   env {
-$("$scenarios/deploy/values.py" write)
+$("$harness/python/values.py" write)
   }
 }
 END
@@ -79,7 +79,7 @@ expect 0 workstation "${playbook[@]}"
 all_members_serve || fail "a member of the ensemble does not serve"
 for host in ops100 ops110; do assert_equal "the page on $host" v1 "$(page "$host")"; done
 assert_delivered
-on ops110 docker exec worker env --null | "$scenarios/deploy/values.py" check || fail "a string has changed"
+on ops110 docker exec worker env --null | "$harness/python/values.py" check || fail "a string has changed"
 
 log "a second run, from the user's playbook"
 before=$(snapshot)
@@ -118,7 +118,7 @@ log "an update under load"
 start_writer
 load=()
 for host in ops100 ops110; do
-  start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" \
+  start "client-$host" nsenter --net="$switch" "$harness/python/clients.py" browse "$requests" \
     "$(address_of "$host")" www.test.example.com
   load+=("$started")
 done

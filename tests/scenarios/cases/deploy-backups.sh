@@ -1,11 +1,11 @@
 # The life of a single database: backups to a directory and to S3, a restore, a major upgrade, and the conversion to a
 # cluster. Also the backups of a volume.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
-rclone=$("$root/tests/conda.sh" rclone)/rclone
+rclone=$("$harness/conda.sh" rclone)/rclone
 machines=(ops100 ops110) has_both_releases=yes
 start_machines
 rm -r "${source:?}"/{web,web.vault,generated}
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 mkdir -p "$source/secrets" "$WORK/s3/bucket" && echo '*' >"$source/secrets/.gitignore"
 for name in db backup; do echo "it's \$a \"$name\" #$RANDOM" >"$source/secrets/$name"; done
 echo 'identity:Ohng5/ei+Xa' >"$source/secrets/s3"

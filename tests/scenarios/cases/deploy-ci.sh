@@ -1,9 +1,9 @@
 # From a pull request to production without a registry. act runs the workflow of `herdc init --ci github` against a
 # Gitea server. Each job starts from a new clone, on a machine that has no image and no history.
-act=$("$root/tests/conda.sh" act)/act
-gitea=$("$root/tests/conda.sh" gitea)/gitea
-actionlint=$("$root/tests/conda.sh" actionlint)/actionlint
-check_jsonschema=$("$root/tests/conda.sh" check-jsonschema)/check-jsonschema
+act=$("$harness/conda.sh" act)/act
+gitea=$("$harness/conda.sh" gitea)/gitea
+actionlint=$("$harness/conda.sh" actionlint)/actionlint
+check_jsonschema=$("$harness/conda.sh" check-jsonschema)/check-jsonschema
 require jq busybox shellcheck
 
 machines=(ops100 ops110)
@@ -78,7 +78,7 @@ authorize() { on "$1" tee --append /home/admin/.ssh/authorized_keys <<<"$ci_publ
 # --- The project ---
 
 rm -r "${source:?}"/{web,web.vault,generated,herd.lock}
-cp -rT "$root/tests/light/project" "$source"
+cp -rT "$light/project" "$source"
 cp /usr/bin/busybox "$source/web/"
 change cluster.herd '100..100 step 10]"' '100..110 step 10]", ssh { user = "admin" }'
 cat >>"$source/cluster.herd" <<'END'

@@ -1,12 +1,12 @@
 # The conformance suite on a real Kubernetes node. The manifests are checked for what needs a second node.
-# shellcheck source=tests/integration/kubernetes/lib.sh
-source "$here/kubernetes/lib.sh"
+# shellcheck source=tests/harness/rigs/kubernetes.sh
+source "$harness/rigs/kubernetes.sh"
 # shellcheck source=tests/scenarios/conformance/suite.sh
 source "$scenarios/conformance/suite.sh"
 
-kubernetes=$("$root/tests/conda.sh" kube-apiserver)
-etcd=$("$root/tests/conda.sh" etcd)
-coredns=$("$root/tests/conda.sh" coredns)
+kubernetes=$("$harness/conda.sh" kube-apiserver)
+etcd=$("$harness/conda.sh" etcd)
+coredns=$("$harness/conda.sh" coredns)
 isolate_with_kubernetes "$kubernetes" "$etcd"
 cp "$coredns/coredns" "$WORK/bin"
 machines=(ops100) agents=(kube1) name_of_client=client.shop.svc

@@ -1,6 +1,6 @@
 # The conformance suite on the real ClusterD, Marathon and Chronos, with one core host and two agents.
-# shellcheck source=tests/scenarios/deploy/mesos.sh
-source "$scenarios/deploy/mesos.sh"
+# shellcheck source=tests/harness/rigs/mesos.sh
+source "$harness/rigs/mesos.sh"
 # shellcheck source=tests/scenarios/conformance/suite.sh
 source "$scenarios/conformance/suite.sh"
 require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS

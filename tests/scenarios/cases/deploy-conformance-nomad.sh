@@ -1,6 +1,6 @@
 # The conformance suite on a real Nomad with one server and two clients.
-# shellcheck source=tests/scenarios/deploy/nomad.sh
-source "$scenarios/deploy/nomad.sh"
+# shellcheck source=tests/harness/rigs/nomad.sh
+source "$harness/rigs/nomad.sh"
 # shellcheck source=tests/scenarios/conformance/suite.sh
 source "$scenarios/conformance/suite.sh"
 

@@ -1,7 +1,7 @@
 # examples/database under a write load: failovers, a rolling update, the replacement of an etcd member, and a restore to
 # a point in time on a blank host. ops130 keeps the backups.
-# shellcheck source=tests/scenarios/deploy/database.sh
-source "$scenarios/deploy/database.sh"
+# shellcheck source=tests/harness/rigs/database.sh
+source "$harness/rigs/database.sh"
 
 visit() {
   at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of ops110)/"
@@ -44,7 +44,7 @@ done
 
 sql "$(primary)" 'SET role = app; CREATE TABLE load (number int PRIMARY KEY)'
 written=$WORK/written
-client 5000 --name writer "$image" bash <"$scenarios/deploy/writer.sh" >"$written" &
+client 5000 --name writer "$image" bash <"$scenarios/cases/deploy-database/writer.sh" >"$written" &
 has_written_since() { awk -v since="$1" 'END { exit !($1 > since) }' "$written"; }
 # begin_event and end_event NAME: the writes resume, and every acknowledged one is there.
 begin_event() { began=$EPOCHREALTIME && sleep 10 && wait_for 60 "a write" has_written_since "$EPOCHREALTIME"; }

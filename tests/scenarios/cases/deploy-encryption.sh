@@ -1,9 +1,9 @@
 # examples/database with `encryption`, `isolation` and a virtual IP address: switching the encryption on, a reboot, and
 # the loss of the primary's host. The proxy runs on two of the three hosts, so both ways to its address are used.
-# shellcheck source=tests/scenarios/deploy/database.sh
-source "$scenarios/deploy/database.sh"
-# shellcheck source=tests/scenarios/deploy/capture.sh
-source "$scenarios/deploy/capture.sh"
+# shellcheck source=tests/harness/rigs/database.sh
+source "$harness/rigs/database.sh"
+# shellcheck source=tests/harness/rigs/capture.sh
+source "$harness/rigs/capture.sh"
 vip=$network.50
 change cluster.herd 'cluster shop {' 'cluster shop { isolation = "enforce", encryption = false,'
 change cluster.herd $'proxy edge {\n  on = servers' $'proxy edge {\n  on = ["ops110", "ops120"]\n'"
@@ -22,7 +22,7 @@ service sender {
   health { command = ["true"] }
 }
 END
-cp "$scenarios/deploy/marker_sender.py" "$source/sender.py"
+cp "$scenarios/cases/deploy-encryption/marker_sender.py" "$source/sender.py"
 
 visit() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$vip/"; }
 holders() { for host in "$@"; do on "$host" ip -o address show to "$vip/32" | sed "s/.*/$host/"; done; }
@@ -50,7 +50,7 @@ assert_marker
 log "switching the encryption on fails no request, and the address keeps its one holder"
 holder=$(holders ops110 ops120) leader=$(primary) began=$EPOCHSECONDS
 mkdir -p "${requests%/*}"
-start holders nsenter --net="$switch" "$scenarios/clients.py" holders "$WORK/holders" "$vip"
+start holders nsenter --net="$switch" "$harness/python/clients.py" holders "$WORK/holders" "$vip"
 counter=$started
 start visits bash -c "while :; do nsenter --net=$switch curl --silent --max-time 20 --output /dev/null \
   --write-out '%{http_code}\n' --header 'Host: www.example.com' http://$vip/; sleep 0.2; done"

@@ -9,7 +9,7 @@ sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry  *= /d; s/"10\.
 echo 'allow HERD6224 because "the test has no agents that would pull images"' >>"$source/cluster.herd"
 cp "$base/herd.lock" "$source/"
 echo "export CONFIG_KEY=$secret_marker" >>"$home/environment"
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 
 deploy --limit ops --build-network host
@@ -20,7 +20,7 @@ for name in mesos-master marathon cattle chronos web hello; do
 done
 for host in "${machines[@]}"; do
   # Only the cluster's hosts may connect to ZooKeeper.
-  [[ $(nsenter --target "${machine_pid[ops100]}" --net "$here/zookeeper_client.py" "$(address_of "$host")" \
+  [[ $(nsenter --target "${machine_pid[ops100]}" --net "$harness/python/zookeeper_client.py" "$(address_of "$host")" \
     2181 srvr) == *Mode:* ]] ||
     fail "the member on $host does not serve"
   assert_equal "the containers on $host" "bind edge git kea zookeeper" \

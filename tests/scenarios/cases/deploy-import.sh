@@ -5,7 +5,7 @@ start_network
 mkdir "$WORK/base" && cp -a "$base/registry" "$WORK/base/" && base=$WORK/base # the test pushes an image
 new_desktop ops100
 tar -C "$home" -c .ssh | on ops100 tar -C /root -x
-tar -C "$scenarios/deploy" -c compose | on ops100 tar -C /root -x
+tar -C "$scenarios/cases/deploy-import" -c compose | on ops100 tar -C /root -x
 on ops100 sh -ec "
   apt-get update
   DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \

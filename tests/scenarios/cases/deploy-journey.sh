@@ -10,7 +10,7 @@ is_selected() { [[ " ${selected_sections[*]:-$1} " == *" $1 "* ]]; } # SECTION
 
 machines=(ops100 ops110)
 start_machines
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 write_starter
 follow_guides
 if ! is_selected move; then

@@ -36,7 +36,7 @@ assert_output "serving v1"
 
 log "an update under load"
 mkdir "$WORK/monitor"
-start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" \
+start client nsenter --net="$switch" "$harness/python/clients.py" browse "$requests" \
   "$(address_of ops110)" www.test.example.com
 load=$started
 wait_for 30 "a slow response" grep -q 'slow v1' "$requests"

@@ -1,10 +1,10 @@
 # A virtual machine installs itself, and joins a real ClusterD cluster without a deployment. With the default flags, it
 # runs the tasks of both containerizers within their memory limits on cgroup v2, also after a reboot and a
 # reinstallation.
-# shellcheck source=tests/scenarios/deploy/mesos.sh
-source "$scenarios/deploy/mesos.sh"
-# shellcheck source=tests/scenarios/deploy/virtual_machines.sh
-source "$scenarios/deploy/virtual_machines.sh"
+# shellcheck source=tests/harness/rigs/mesos.sh
+source "$harness/rigs/mesos.sh"
+# shellcheck source=tests/harness/rigs/virtual_machines.sh
+source "$harness/rigs/virtual_machines.sh"
 require_programs HERDC_CLUSTERD
 require_emulator
 

@@ -1,7 +1,7 @@
 # examples/factual on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents. The edits
 # change sizes, addresses, keys and pins, and leave out PXE.
-# shellcheck source=tests/scenarios/deploy/mesos.sh
-source "$scenarios/deploy/mesos.sh"
+# shellcheck source=tests/harness/rigs/mesos.sh
+source "$harness/rigs/mesos.sh"
 require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS
 require psql openssl
 
@@ -12,7 +12,7 @@ for host in git50 "${machines[@]}" "${agents[@]}"; do new_mesos_server "$host"; 
 
 log "start the git server and the registry"
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/git50/key"
-cp -r "$here/sample_apps" "$WORK/git50/"
+cp -r "$integration/schedulers/sample_apps" "$WORK/git50/"
 on git50 sh -ec "apt-get update && apt-get install --yes --no-install-recommends git && cd /tmp &&
   apt-get download ruby-rack ruby-webrick && for package in *.deb; do dpkg-deb --extract \$package gems; done &&
   cd $WORK/git50 && sample_apps/repositories.sh sample_apps /tmp/gems key.pub" >"$WORK/git.log" 2>&1 ||

@@ -1,12 +1,12 @@
 # The app and the job of examples/nomad move to Kubernetes and back under load, with only `on` changed. Then a move to a
 # node that the proxies cannot reach leaves the app on Nomad.
-# shellcheck source=tests/scenarios/deploy/nomad.sh
-source "$scenarios/deploy/nomad.sh"
-# shellcheck source=tests/integration/kubernetes/lib.sh
-source "$here/kubernetes/lib.sh"
+# shellcheck source=tests/harness/rigs/nomad.sh
+source "$harness/rigs/nomad.sh"
+# shellcheck source=tests/harness/rigs/kubernetes.sh
+source "$harness/rigs/kubernetes.sh"
 
-kubernetes=$("$root/tests/conda.sh" kube-apiserver)
-etcd=$("$root/tests/conda.sh" etcd)
+kubernetes=$("$harness/conda.sh" kube-apiserver)
+etcd=$("$harness/conda.sh" etcd)
 isolate_with_kubernetes "$kubernetes" "$etcd"
 start_nomad_machines worker130
 
@@ -28,7 +28,8 @@ commit "On Nomad"
 for host in "${machines[@]}"; do wait_for 60 "the page on $host" greeting "$host"; done
 proxies=$(instances edge)
 mkdir "$WORK/monitor"
-start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
+start client nsenter --net="$switch" \
+  "$harness/python/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
 load=$started
 wait_for 30 "a response" grep -q Hello "$requests"
 log "the app runs on Nomad"

@@ -1,7 +1,7 @@
 # examples/nomad on three servers and two clients: TLS and ACLs, an app behind the proxy, updates of the app, the
 # servers and the clients under load, and the loss of the leader. The sections then maintain the servers.
-# shellcheck source=tests/scenarios/deploy/nomad.sh
-source "$scenarios/deploy/nomad.sh"
+# shellcheck source=tests/harness/rigs/nomad.sh
+source "$harness/rigs/nomad.sh"
 start_nomad_machines worker130 worker140
 
 tasks() {
@@ -45,7 +45,8 @@ assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" \
   fail "the gossip is not encrypted"
 
 mkdir "$WORK/monitor"
-start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
+start client nsenter --net="$switch" \
+  "$harness/python/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
 load=$started
 wait_for 30 "a response" grep -q Hello "$requests"
 

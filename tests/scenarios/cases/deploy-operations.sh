@@ -1,7 +1,7 @@
 # The commands of docs/how-to/operations.md, while clients use the virtual IP address. The hosts are entered only to
 # verify.
 start_machines
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 vip=$network.50
 change cluster.herd '  route "www' "  vip = \"$vip\""$'\n''  route "www'
 cat >>"$source/cluster.herd" <<'END'

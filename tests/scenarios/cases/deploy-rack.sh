@@ -1,14 +1,14 @@
 # docs/how-to/empty-rack.md and `herdc reinstall`, with herdc's own DHCP, TFTP and HTTP servers on ops100. node11 has a
 # BIOS and a RAID 1 system, and boots from the network first. node12 has UEFI and a data disk, and runs with Secure
 # Boot.
-# shellcheck source=tests/scenarios/deploy/virtual_machines.sh
-source "$scenarios/deploy/virtual_machines.sh"
+# shellcheck source=tests/harness/rigs/virtual_machines.sh
+source "$harness/rigs/virtual_machines.sh"
 require_emulator
 
 machines=(ops100) nodes=(node11 node12)
 slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
 start_machines
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 cat >"$source/cluster.herd" <<END
 cluster e2e { domain = "test.example.com" }
 network lan { subnet = "$network.0/24", gateway = "$network.1", upstream_dns = ["$network.1"] }

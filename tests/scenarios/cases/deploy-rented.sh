@@ -1,9 +1,9 @@
-# The project of `herdc init` on servers like those that providers rent out; see deploy/rented.sh.
-# shellcheck source=tests/scenarios/deploy/rented.sh
-source "$scenarios/deploy/rented.sh"
+# The project of `herdc init` on servers like those that providers rent out; see tests/harness/rigs/rented.sh.
+# shellcheck source=tests/harness/rigs/rented.sh
+source "$harness/rigs/rented.sh"
 machines=()
 start_machines
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1" # as a name server
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1" # as a name server
 use_rented_servers
 machines=(ops100 ops110) # on a single host, the app would not publish its port
 for host in "${machines[@]}"; do new_rented_server "$host"; done

@@ -3,7 +3,7 @@
 machines=(ops100)
 start_machines
 init_starter
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 change app/app.py '    elif environ' '    elif environ["PATH_INFO"] == "/slow":
         status, text = "200 OK", query("SELECT 1 FROM pg_sleep(1)")

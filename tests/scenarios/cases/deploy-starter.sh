@@ -2,7 +2,7 @@
 machines=(ops100 ops110)
 start_machines
 init_starter
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 
 visit() { at_switch curl --silent --show-error --fail --max-time 10 "http://$(address_of "$1")/"; }

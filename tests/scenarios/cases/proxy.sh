@@ -24,7 +24,9 @@ serve() { # ADDRESS
 }
 
 # client MODE ARGS…: starts clients.py, which writes to $clients/MODE. Sets $started.
-client() { start "client-$1" nsenter --net="$switch" "$scenarios/clients.py" "$1" "$clients/$1" "$shared" "${@:2}"; }
+client() {
+  start "client-$1" nsenter --net="$switch" "$harness/python/clients.py" "$1" "$clients/$1" "$shared" "${@:2}"
+}
 
 answers() { at_switch curl --silent --fail --max-time 5 --header "Host: $1" "http://$shared/"; }
 

@@ -47,7 +47,8 @@ test_first_deployment() {
 }
 
 start_load() {
-  start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops100)" web.example.com
+  start client nsenter --net="$switch" \
+    "$harness/python/clients.py" browse "$requests" "$(address_of ops100)" web.example.com
   echo "$started" >"$WORK/load"
   wait_for 30 "a response" grep -q web1 "$requests"
 }

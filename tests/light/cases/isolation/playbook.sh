@@ -1,6 +1,6 @@
 # The playbook passes the addresses of the hosts on too, also those of a host that --limit excludes.
 log "the playbook refuses a new address of another host"
-ansible=$("$root/tests/conda.sh" ansible-newest) || exit
+ansible=$("$harness/conda.sh" ansible-newest) || exit
 on ops120 ip address add "$network.123/32" dev lo
 assert_equal "the address before" open "$(result_of ops110 "$network.123:2222" docker exec web)"
 compile

@@ -1,5 +1,5 @@
 # The cases that CI runs with Debian's Ansible, and the real ansible-pull.
-PATH=$ansible:$PATH "$here/ansible_guard.py"
+PATH=$ansible:$PATH "$integration/hosts/ansible_guard.py"
 
 cp -r "$source/generated" "$WORK/ops110/repository"
 on ops110 env --chdir="$WORK/ops110/repository" sh -c \

@@ -1,5 +1,5 @@
 log "the rules of the judgement hold in this Ansible too"
-PATH=$ansible:$PATH "$here/ansible_judgement.py"
+PATH=$ansible:$PATH "$integration/hosts/ansible_judgement.py"
 
 log "a run without changes fails on an emptied volume"
 expect 0 workstation herdc status # it records the files

@@ -2,7 +2,7 @@ log "the power failure refuses any other file system"
 mkdir "$disks/ops100/inner"
 for directory in "$disks" "$disks/ops100/inner"; do
   run_status=0
-  "$scenarios/shut_down_disks.py" "$directory" 2>"$WORK/refusal" || run_status=$?
+  "$harness/python/shut_down_disks.py" "$directory" 2>"$WORK/refusal" || run_status=$?
   assert_equal "the refusal" "1 $directory is not the mount point of $directory.img" "$run_status $(<"$WORK/refusal")"
 done
 

@@ -3,7 +3,7 @@ start_writer
 
 # Prints the hosts in the configuration that the ensemble itself has.
 members() {
-  at_switch "$here/zookeeper_client.py" "$(address_of ops100)" 2181 get /zookeeper/config |
+  at_switch "$harness/python/zookeeper_client.py" "$(address_of ops100)" 2181 get /zookeeper/config |
     grep -oE '=ops[0-9]+' | tr -d = | sort | paste -s -d ' '
 }
 

@@ -3,7 +3,9 @@ log "a container created both ways"
 work_in /root/options
 on ops100 sh -c 'mkdir -p /srv/options/data && touch /srv/options/a@b.db && docker network create outer' >/dev/null
 compose options up --detach
-comparable() { on ops100 docker inspect "$1" | jq --sort-keys --from-file "$scenarios/deploy/compose/comparable.jq"; }
+comparable() {
+  on ops100 docker inspect "$1" | jq --sort-keys --from-file "$scenarios/cases/deploy-import/compose/comparable.jq"
+}
 theirs=$(comparable options-everything-1)
 for kind in "compose /root/compose/options.yaml" "host localhost"; do
   work_in "/root/options-${kind% *}"

@@ -11,7 +11,7 @@ service worker {
   secrets      = [from-vault]
   env {
     TOKEN = from-env
-$("$scenarios/deploy/values.py" write)
+$("$harness/python/values.py" write)
   }
 }
 END
@@ -30,7 +30,7 @@ assert_delivered() {
 }
 
 assert_delivered
-in_container ops110 worker 8080 env --null | "$scenarios/deploy/values.py" check || fail "a string has changed"
+in_container ops110 worker 8080 env --null | "$harness/python/values.py" check || fail "a string has changed"
 assert_equal "the files with a secret that the SSH user can read" "" \
   "$(on ops120 runuser -u admin -- grep -rlsF -D skip "$secret_marker" /etc /home /run /tmp /var/lib/herd /dev/shm)"
 

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# herdc's own sources compile for aarch64-macos, with the headers of macOS that zig ships. Nothing is linked.
+set -euo pipefail
+# shellcheck source=tests/harness/sandbox.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
+require jq
+zig=$("$harness/conda.sh" zig)/zig
+
+WORK=$(mktemp -d)
+trap 'rm -rf "$WORK"' EXIT
+export ZIG_GLOBAL_CACHE_DIR=$WORK/cache ZIG_LOCAL_CACHE_DIR=$WORK/cache
+
+# Only the headers of the libraries are visible, so that those of Linux cannot be used.
+mkdir "$WORK/include"
+for name in CLI archive.h archive_entry.h boost fmt mimalloc.h nettle nlohmann re2 absl toml++ utf8proc.h \
+  yaml-cpp zconf.h zlib.h zstd.h zstd_errors.h; do
+  ln -s "/usr/include/$name" "$WORK/include/"
+done
+
+jq --raw-output '.[] | select(.command | test(" -o compiler/")) | select(.file | test("cmake_pch|/embedded/") | not)
+  | [.file, (.command | match("(-[ID]|-isystem )[^ ]+"; "g").string | select(. != "-isystem /usr/include"))]
+  | join(" ")' \
+  "${HERDC%/*}/compile_commands.json" >"$WORK/units"
+(($(wc -l <"$WORK/units") > 30)) || fail "compile_commands.json lists too few sources"
+cd "$WORK" # zig writes the objects here
+# Debian 12's Boost would use std::unary_function, which libc++ has removed.
+xargs -L 1 -P "$(nproc)" "$zig" c++ -target aarch64-macos -std=c++20 -O0 -g0 -fno-sanitize=all -w \
+  -DBOOST_NO_CXX98_FUNCTION_BASE -isystem "$WORK/include" -c <"$WORK/units"

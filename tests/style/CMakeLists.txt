@@ -1,1 +1,0 @@
-herdc_test(style/check SET extended COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_check.py)
