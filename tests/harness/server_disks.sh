@@ -18,7 +18,7 @@ masked_units=(
 # Sets $server. Call prepare_base first.
 prepare_server() {
   cached server "$({ echo "$stamp ${server_packages[*]} ${repository_packages[*]} ${masked_units[*]}" &&
-    declare -f make_server make_repository; } | key_of)" make_server
+    declare -f make_server finish_server make_repository; } | key_of)" make_server
   server=$cached
 }
 
@@ -41,10 +41,16 @@ make_server() {
   mkdir "$system"
   machine_packages=("${server_packages[@]}")
   make_machine_tree "$system" "${repository_packages[@]}"
+  finish_server "$system"
+  chroot "$system" systemctl --quiet mask "${masked_units[@]}"
+}
+
+# finish_server ROOT: turns the downloaded packages into the only repository, and adds the user `admin`.
+finish_server() {
+  local system=$1
   make_repository "$system/var/cache/apt/archives" "$system/srv/packages"
   echo 'deb [trusted=yes] file:/srv/packages ./' >"$system/etc/apt/sources.list"
   printf '%s\n' force-unsafe-io 'path-exclude /usr/share/'{doc,man,locale}'/*' >"$system/etc/dpkg/dpkg.cfg.d/fast"
-  chroot "$system" systemctl --quiet mask "${masked_units[@]}"
   chroot "$system" useradd --create-home --shell /bin/bash admin
   echo 'admin ALL=(ALL) NOPASSWD: ALL' >"$system/etc/sudoers.d/admin"
   rm "$system"/etc/ssh/ssh_host_*

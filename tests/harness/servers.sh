@@ -12,12 +12,18 @@ new_server() {
   make_disk "$1" "$disk"
   mkdir -p "$WORK/$1" "$disk"/{data,containerd} "$system/etc/ssh"
   if [[ ${2-} == blank ]]; then mkdir "$disk/docker"; else cp -a "$images/docker" "$disk/"; fi
-  tr -d - </proc/sys/kernel/random/uuid >"$system/etc/machine-id"
-  ssh-keygen -q -t ed25519 -N '' -f "$system/etc/ssh/ssh_host_ed25519_key"
-  echo "$1,$(address_of "$1") $(<"$system/etc/ssh/ssh_host_ed25519_key.pub")" >>"$home/.ssh/known_hosts"
+  create_host_identity "$1" "$system"
   boot_server "$1"
   on "$1" runuser -u admin -- sh -c 'mkdir ~/.ssh && cat >~/.ssh/authorized_keys' <"$home/.ssh/id_ed25519.pub"
   flush_disks "$1"
+}
+
+# create_host_identity HOST ROOT: writes a machine ID, and an SSH host key that the workstation trusts.
+create_host_identity() {
+  local host=$1 system=$2
+  tr -d - </proc/sys/kernel/random/uuid >"$system/etc/machine-id"
+  ssh-keygen -q -t ed25519 -N '' -f "$system/etc/ssh/ssh_host_ed25519_key"
+  echo "$host,$(address_of "$host") $(<"$system/etc/ssh/ssh_host_ed25519_key.pub")" >>"$home/.ssh/known_hosts"
 }
 
 # boot_server HOST: powers on a server and waits for its SSH server.

@@ -1,6 +1,6 @@
 # Multi-machine scenarios with real Docker engines, one test for each file in cases/. Each has its own namespaces, so
 # they can run in parallel. Three of them saturate two CPUs.
-set(heavy deploy-conformance-marathon deploy-mesos deploy-mesos-vm deploy-rack)
+set(heavy deploy-conformance-marathon deploy-kernel-wireguard deploy-mesos deploy-mesos-vm deploy-rack)
 set(soak chaos resize-ensemble stale-port)
 # examples/database on three hosts needs both CPUs. Beside another scenario, its checks exceed their time limits.
 set(serial deploy-alerts deploy-database deploy-encryption)

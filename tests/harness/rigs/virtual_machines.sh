@@ -63,3 +63,34 @@ await_console() {
 }
 
 checksum_of_disks() { tar --create --sparse --mtime=@0 --directory "$WORK" "$1"-{1,2}.raw | sha256sum; } # HOST
+
+# --- A server without an installation ---
+
+# Builds a system like that of the other servers, with Debian's kernel. It also has Docker, whose installation takes
+# minutes in the emulator.
+make_bootable_server() { # DIRECTORY
+  local system=$1/root
+  mkdir "$system"
+  machine_packages=("${server_packages[@]}" "${docker_packages[@]}" linux-image-amd64 udev apparmor chrony jq)
+  make_machine_tree "$system" wireguard-tools conntrack curl
+  finish_server "$system"
+  chroot "$system" systemctl --quiet enable systemd-networkd
+}
+
+# new_virtual_server HOST: like new_server, but the server runs its own kernel. Use `over_ssh` instead of `on`.
+new_virtual_server() {
+  local host=$1 system=$WORK/$1-system
+  cached bootable-server "$({ echo "$server" && declare -f make_bootable_server; } | key_of)" make_bootable_server
+  cp -a "$cached/root" "$system"
+  echo "$host" >"$system/etc/hostname"
+  echo "127.0.0.1 localhost $host" >"$system/etc/hosts"
+  printf '%s\n' '[Match]' 'Name=en*' '[Network]' "Address=$(address_of "$host")/24" \
+    >"$system/etc/systemd/network/lan.network"
+  create_host_identity "$host" "$system"
+  install -D -m 0644 "$home/.ssh/id_ed25519.pub" "$system/home/admin/.ssh/authorized_keys"
+  blank_disks "$host" 6G
+  mkfs.ext4 -q -d "$system" "$WORK/$host-1.raw"
+  switch_on "$host" bios disk -kernel "$system/vmlinuz" -initrd "$system/initrd.img" \
+    -append 'root=/dev/sda rw console=ttyS0 systemd.default_device_timeout_sec=900'
+  wait_for 900 "sshd on $host" over_ssh "$host" true
+}
