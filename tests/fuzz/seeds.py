@@ -85,8 +85,8 @@ def main(directory):
     words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
              "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"],
              "import": ["tools/import/*.cpp"],
-             "language_server": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "tools/lsp/server.cpp"],
-             "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "frontend/eval/builtins/*.cpp"]}
+             "language_server": ["frontend/syntax/tokens.def", "model/schema/blocks/*.def", "tools/lsp/server.cpp"],
+             "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks/*.def", "frontend/eval/builtins/*.cpp"]}
     shutil.rmtree(directory, ignore_errors=True)
     for target, inputs in seeds.items():
         (directory / target).mkdir(parents=True)
