@@ -329,7 +329,7 @@ void add_graph(CLI::App& app, Options& options) {
   app.add_option("--around", options.around,
                  "Show only the dependencies and dependents of a declaration, or the workloads of a host")
       ->type_name("NAME");
-  app.add_flag("--all", options.everything, "Include images, base images, volumes and secrets");
+  app.add_flag("--all", options.everything, "Include images, secrets and the parts of library components");
   app.add_option("--breach", options.breach, "Show only what an intruder in a service, a job or an app gets")
       ->type_name("NAME")
       ->excludes("--around")

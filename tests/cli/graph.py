@@ -8,6 +8,7 @@ from herdc import CLUSTER, ROOT, Case, main
 
 PICTURE = ROOT / "docs/factual.svg"
 FACTUAL = str(ROOT / "examples/factual/cluster.herd")
+DATABASE = str(ROOT / "examples/database/cluster.herd")
 SVG = "{http://www.w3.org/2000/svg}"
 
 MANY = """
@@ -29,6 +30,11 @@ class Graph(Case):
         self.assert_code(result, 0)
         return result.out
 
+    def drawn(self):
+        """Returns the y, the x and the content of each string in the SVG, in reading order."""
+        texts = xml.fromstring(self.graph("--format=svg")).iter(SVG + "text")
+        return sorted((float(text.get("y")), float(text.get("x")), text.text) for text in texts)
+
     def many(self):
         self.cluster(more=MANY)
         self.write("cluster.herd", (self.directory / "cluster.herd").read_text().replace(
@@ -49,6 +55,51 @@ class Graph(Case):
         self.assertIn("ops: 3 hosts, each 16 cpus, 64 GiB\n", text)
         self.assertEqual(text.count("9.5 of 16 cpus (59 %), 7 GiB of 64 GiB (11 %)"), 3)
         self.assertIn("6 of 1600 cpus (<1 %), 8 GiB of 6.25 TiB (<1 %)", text)
+
+    def test_each_kind_has_its_own_shape_and_color(self):
+        names = "edge", "zookeeper", "web", "hello", "zookeeper-data", "cattle"
+        patterns = [("dot", r"<b>NAME</b>.* shape=(\w+)"), ("dot", r"<b>NAME</b>.* fillcolor=(\S+)"),
+                    ("mermaid", r'\d(\W+)"<b>NAME</b>'), ("mermaid", r"<b>NAME</b>.*:::(\w+)"),
+                    ("text", r"\n(\w+)\n(?:  .*\n)*  NAME ")]
+        for form, pattern in patterns:
+            output = self.graph("--format", form, FACTUAL)
+            looks = {re.search(pattern.replace("NAME", name), output)[1] for name in names}
+            self.assertEqual(len(looks), len(names), (form, looks))
+
+    def test_the_legend_has_only_the_kinds_and_edges_in_use(self):
+        self.cluster(more='job setup { image = debian, on = ops.hosts[0], before = [web] }\n')
+        self.assertCountEqual([text for _, _, text in self.drawn()[-5:]],
+                              ["Legend", "service", "job", "host", "——→ starts after"])
+        legend = self.graph("--format=mermaid").split("Legend")[1]
+        self.assertEqual(re.findall(r"<b>(\w+)</b>", legend), ["service", "job", "host"])
+
+    def test_hosts_are_sorted_naturally_even_without_services(self):
+        self.write("cluster.herd", 'cluster demo {}\n'
+                   'machines servers { hosts = ["web10", "web1", "web2"], address = "10.0.0.\\(host.number)" }\n')
+        outputs = [self.graph("--format", form) for form in ("text", "mermaid", "json")]
+        for output in *outputs, " ".join(text for _, _, text in self.drawn()):
+            self.assertEqual(re.findall(r"web\d+", output), ["web1", "web2", "web10"])
+
+    def test_the_parts_of_library_components_need_all(self):
+        nodes = json.loads(self.graph("--format=json", DATABASE))["clusters"][0]["nodes"]
+        self.assertCountEqual([node["names"][0] for node in nodes],
+                              ["edge", "alerts", "cache", "db", "etcd", "web", "cache-backup", "migrate",
+                               'data["cache"]', 'data["db"]', 'data["etcd"]'])
+        self.assertRegex(self.graph(DATABASE),
+                         r"alerts +group, 7 containers on 3 hosts\n    starts after db and etcd\n  cache ")
+        for option in "--all", "--around=db.first-backup":
+            self.assertIn("db.first-backup", self.graph(option, DATABASE))
+
+    def test_generated_containers_count_toward_their_block(self):
+        self.cluster(more="""
+service api { image = debian, on = ops, replicas = 2, memory = 64MiB, cpus = 1, ports { http = 9000 } }
+proxy edge { on = ops, vip = "10.0.0.100", route "*" { to = api.ports.http } }
+""")
+        text = self.graph()
+        self.assertRegex(text, r"api +service, 6 containers on 3 hosts\n")
+        self.assertRegex(text, r"edge +proxy on 3 hosts\n")
+        self.assertRegex(text, r"api +2 cpus, 128 MiB\n +edge +1.1 cpus, 320 MiB\n")
+        self.assertNotRegex(text, r"api-2|edge-address|edge\.servers")
 
     def test_json_has_each_declaration(self):
         self.many()
@@ -127,12 +178,12 @@ proxy edge {
         self.assertRegex(text, r"\n  std.marathon.image +image\n    is built on ")
 
     def test_many_machines_in_rows(self):
-        """Graphviz would otherwise put all machines in one row."""
         self.cluster(more="""
 machines node { hosts = "node[1..300]", address = "10.1.\\(div(host.number, 250)).\\(mod(host.number, 250) + 1)" }
 service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(n)", memory = 64MiB, cpus = 0.1 }
 """)
-        self.assertEqual(len(re.findall(r"m\w+ -> m", self.graph("--format=dot"))), 300 - 12)
+        rows = {y for y, _, text in self.drawn() if re.fullmatch(r"node\d+", text)}
+        self.assertEqual(len(rows), 300 / 6)
 
     def test_what_only_some_need(self):
         """When the collections are collapsed, their edges would look like a cycle."""
@@ -150,9 +201,9 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
         text = self.graph("--around=marathon", FACTUAL)
         for there in "edge", "marathon", "mesos-master", "zookeeper", "chronos", "ops120":
             self.assertIn(there, text)
-        self.assertNotIn("slaves, 200 hosts", text)  # the pool does not depend on Marathon
+        self.assertNotIn("agent pool, 200 hosts", text)  # the pool does not depend on Marathon
         self.assertIn("9.5 of 16 cpus", self.graph("--around=zookeeper", FACTUAL))
-        volume = self.graph("--around=mesos-workdir", FACTUAL)  # only --all draws volumes
+        volume = self.graph("--around=mesos-workdir", FACTUAL)
         self.assertIn("    mounts mesos-workdir\n", volume)
         self.assertNotIn("zookeeper", volume)
 
@@ -209,7 +260,7 @@ proxy edge {
         """Mesos places the tasks, so the graph around an agent is the graph around its pool."""
         text = self.graph("--around=cow00007", FACTUAL)
         self.assertEqual(text, self.graph("--around=cattle", FACTUAL))
-        self.assertIn("cattle                      6 tasks", text)
+        self.assertRegex(text, r"\ncattle: 200 hosts, .*\n  all agents +6 tasks\n")
 
     def test_around_nothing(self):
         result = self.herdc("graph", "--quiet", "--around=zookeper", FACTUAL)

@@ -134,7 +134,7 @@ shop
                       "allow HERD6027: the *vendor* has <no> packages", "app ci"):
             self.assertIn(words, drawn)
         self.assertEqual(self.lineage("--format=dot").count(" -> "), 5)
-        self.assertEqual(self.lineage("--format=mermaid").count("|needs|"), 3)
+        self.assertEqual(self.lineage("--format=mermaid").count("|needs at build time|"), 3)
 
 
 main()

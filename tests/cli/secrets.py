@@ -250,7 +250,7 @@ for name in "${hosts[@]}"; do at_host "$name"; definition; echo "${secret_env[*]
         self.assertEqual(subprocess.check_output(["bash", path], text=True).splitlines(),
                          ["A=sec B=one /FILE", "A=sec B=two /FILE", "A=sec B=two /FILE"])
         graph = self.herdc("graph", "--all", "--format", "dot").out
-        user, secret = (re.search(rf'(\w+) \[label="{name}\\n', graph)[1] for name in ("xx", "two"))
+        user, secret = (re.search(rf'(\w+) \[label=<<b>{name}</b>', graph)[1] for name in ("xx", "two"))
         self.assertIn(f"{user} -> {secret} ", graph)
 
     def test_the_file_is_not_opened(self):

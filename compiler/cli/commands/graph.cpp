@@ -41,7 +41,7 @@ std::string source_path(const pipeline::Compilation& c, const std::string& name)
 
 /// Draws the neighborhood of `--around`. Returns no pictures if the name is unknown.
 diagram::Pictures pictures_around(const pipeline::Compilation& c, const Options& options) {
-  // Images and volumes appear only with `everything`.
+  // Images, secrets and the parts of components appear only with `everything`.
   for (const auto& name : {options.around, source_path(c, options.around)}) {
     for (const bool everything : {options.everything, true}) {
       if (auto all = draw(c, options, everything); keep_around(all, name)) return all;

@@ -229,7 +229,6 @@ diagram::Picture lineage_picture(const LineageView& view) {
   using schema::BlockType;
   diagram::Picture drawn;
   drawn.cluster = view.cluster;
-  drawn.subject = "image lineage";
   std::map<std::string, std::size_t> indices;
   for (const auto& [name, image] : view.lineage.images) {
     indices[name] = drawn.nodes.size();

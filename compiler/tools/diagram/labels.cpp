@@ -121,10 +121,10 @@ bool in_one_collection(const std::vector<std::string>& names) {
 std::string instance_suffix(const Node& node) {
   if (node.instances == 0) return "";
   if (node.kind == BlockType::app) return ", " + counted(node.instances, "task");
-  if (node.names.size() > 1 && node.kind != BlockType::slaves) {
-    return ", " + counted(node.instances, "container");
-  }
-  return fmt::format("{}{}", node.kind == BlockType::slaves ? ", " : " on ", counted(node.instances, "host"));
+  if (node.kind == BlockType::slaves) return ", " + counted(node.instances, "host");
+  const auto containers = ", " + counted(node.instances, "container");
+  if (node.names.size() > 1) return containers;
+  return (node.instances == node.hosts ? "" : containers) + " on " + counted(node.hosts, "host");
 }
 
 }  // namespace
@@ -158,7 +158,8 @@ std::string_view kind(const Node& node) {
 
 std::string subtitle(const Node& node) {
   const auto count = static_cast<std::int64_t>(node.names.size());
-  const auto what = count == 1 ? std::string(kind(node)) : counted(count, kind(node));
+  const auto noun = node.kind == BlockType::slaves ? "agent pool" : kind(node);
+  const auto what = count == 1 ? std::string(noun) : counted(count, noun);
   if (node.kind == BlockType::route) return what + " outside";
   return what + (node.external ? " in another cluster" : instance_suffix(node));
 }
@@ -185,6 +186,11 @@ std::string in_percent(const Box::Usage& usage) {
   if (usage.capacity == 0) return "";
   const auto whole = percent(usage.requested, usage.capacity);
   return whole == 0 && usage.requested > 0 ? "<1 %" : fmt::format("{} %", whole);
+}
+
+std::string to_text(const Box::Usage& usage) {
+  const auto share = in_percent(usage);
+  return share.empty() ? usage.text : fmt::format("{} ({})", usage.text, share);
 }
 
 std::string_view to_text(Dependency need) {
@@ -294,7 +300,7 @@ std::optional<Resources> total_capacity(const std::vector<const Group*>& pools) 
 Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   Box result;
   for (const auto* pool : pools) result.machines.push_back(pool->name);
-  result.title = join(result.machines, ", ");
+  result.title = "all agents";
   std::int64_t tasks = 0;
   for (const auto& node : picture.nodes) {
     if (node.kind == BlockType::app && !node.external && !node.outside_pools) {
@@ -321,10 +327,11 @@ std::vector<Section> sections(const Picture& picture) {
     for (const auto& machine : group.machines) all.back().boxes.push_back(box(group, machine));
   }
   if (!pools.empty()) {
-    all.push_back({"slaves",
-                   pools.size() == 1 ? subtitle(*pools.front())
-                                     : counted(static_cast<std::int64_t>(pools.size()), "pool"),
-                   {slaves(picture, pools)}});
+    const auto agents = slaves(picture, pools);
+    all.push_back(
+        {.title = abbreviated(agents.machines),
+         .subtitle = pools.size() == 1 ? subtitle(*pools.front()) : counted(std::ssize(pools), "pool"),
+         .boxes = {agents}});
   }
   return all;
 }

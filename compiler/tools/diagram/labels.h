@@ -47,6 +47,8 @@ struct Box {
 
 /// Formats the utilization: "31 %", "<1 %". Returns "" if the capacity is unknown.
 std::string in_percent(const Box::Usage& usage);
+/// Formats the amount with its utilization: "4 of 16 cpus (25 %)".
+std::string to_text(const Box::Usage& usage);
 /// Returns whether the box requests more of a resource than its capacity.
 bool is_overloaded(const Box& box);
 

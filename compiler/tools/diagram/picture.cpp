@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 #include <map>
+#include <set>
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -11,6 +12,7 @@
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::diagram {
 namespace {
@@ -38,21 +40,45 @@ std::string name(const Model& model, DeclId id) {
   return path.starts_with(cluster) ? path.substr(cluster.size()) : path;
 }
 
-/// A picture under construction. A generated service is shown as the block that it runs.
+/// Returns the proxy whose virtual IP address the service `id` holds, if there is one.
+std::optional<DeclId> proxy_of_address_holder(const Model& model, DeclId id) {
+  for (const auto proxy : model.of_kind(BlockType::proxy)) {
+    if (model::ProxyView(model[proxy]).vip() && model[id].path == model[proxy].path + "-address")
+      return proxy;
+  }
+  return std::nullopt;
+}
+
+/// Returns the block of the project that a service on hosts comes from: `web` for its second replica, `edge`
+/// for `edge-address`, and the group `alerts` for `alerts.notifier`.
+DeclId origin_of_service(const Model& model, DeclId id) {
+  if (model.replicas.contains(id)) id = model.replicas.at(id);
+  id = proxy_of_address_holder(model, id).value_or(id);
+  while (model[id].library && model[id].owner.valid() && model[model[id].owner].kind == BlockType::group) {
+    id = model[id].owner;
+  }
+  return id;
+}
+
+/// A picture under construction.
 struct PictureBuilder {
   const Model& model;
   bool everything;
   Picture picture;
   std::map<DeclId, std::size_t> nodes;
 
+  /// Returns the declaration whose node represents `id`.
   DeclId shown(DeclId id) const {
-    const auto proxy = model.runners.find(id);
-    return proxy == model.runners.end() ? id : proxy->second;
+    if (model.runners.contains(id)) return model.runners.at(id);
+    return everything || model[id].kind != BlockType::service ? id : origin_of_service(model, id);
   }
 
   bool is_shown(DeclId id) const {
     const auto kind = model[id].kind;
-    return among(running_kinds, kind) || (everything && among(static_kinds, kind));
+    if (everything) return among(running_kinds, kind) || among(static_kinds, kind);
+    // Merging a job such as `db.guard` into its owner would show start orders that the owner does not have.
+    if (kind == BlockType::volume || model.jobs.contains(id)) return !model[shown(id)].library;
+    return among(running_kinds, kind);
   }
 
   Node& node(DeclId declared) {
@@ -68,15 +94,32 @@ Resources requested_by(model::Workload workload) {
   return {workload.cpus().value_or({}), workload.memory().value_or({})};
 }
 
+/// Adds a container to those of a host. Containers with the same name share one entry.
+void add_container(std::vector<Container>& containers, const Container& added) {
+  const auto same = std::ranges::find(containers, added.service, &Container::service);
+  if (same == containers.end()) {
+    containers.push_back(added);
+  } else {
+    same->requested = same->requested + added.requested;
+  }
+}
+
 void add_services(PictureBuilder& builder, std::map<HostId, std::vector<Container>>& containers) {
-  for (const auto id : builder.model.of_kind(BlockType::service)) {
-    const auto requested = requested_by(model::Workload(builder.model[id]));
+  const auto& model = builder.model;
+  std::map<DeclId, std::set<HostId>> hosts;
+  for (const auto id : model.of_kind(BlockType::service)) {
+    if (!builder.is_shown(id)) continue;
+    const auto block = builder.shown(id);
+    const Container container{.service = name(model, builder.everything ? id : block),
+                              .requested = requested_by(model::Workload(model[id]))};
+    const bool is_sidecar = topology::is_publisher(model, id) || proxy_of_address_holder(model, id) == block;
     auto& node = builder.node(id);
-    for (const auto host : builder.model.hosts_of(id)) {
+    for (const auto host : model.hosts_of(id)) {
       // A job needs its resources only while it runs.
-      if (node.kind != BlockType::job) containers[host].push_back({name(builder.model, id), requested});
-      if (!topology::is_publisher(builder.model, id)) ++node.instances;  // it shares the node of `pxe`
-      node.requested = node.requested + requested;
+      if (!model.jobs.contains(id)) add_container(containers[host], container);
+      if (!is_sidecar) ++node.instances;
+      if (hosts[block].insert(host).second) ++node.hosts;
+      node.requested = node.requested + container.requested;
     }
   }
 }
@@ -102,7 +145,8 @@ Machine machine(const model::Host& host, const std::vector<Container>& container
 Group group(const Model& model, DeclId id, const std::map<HostId, std::vector<Container>>& containers) {
   const auto& declaration = model[id];
   const bool slaves = declaration.kind == BlockType::slaves;
-  const auto hosts = model.hosts_of(id);
+  auto hosts = model.hosts_of(id);
+  std::ranges::sort(hosts, NaturalLess(), [&](HostId host) -> const auto& { return model.hosts[host].name; });
   Group result{name(model, id), declaration.kind, static_cast<std::int64_t>(hosts.size()), {}, {}, {}, {}};
   const auto set_capacity = [&](auto view) {
     result.cpus = view.cpus().optional();
@@ -141,12 +185,12 @@ void add_servers(PictureBuilder& builder) {
 /// a proxy are created after its edges are collected.
 std::vector<model::Edge> edges_of_proxies(const Model& model) {
   std::vector<model::Edge> edges;
-  for (const auto& [service, proxy] : model.runners) {
-    for (const auto id : model.of_kind(BlockType::service)) {
-      if (model[id].path == model[proxy].path + "-address") {
-        edges.push_back({id, proxy, model::EdgeKind::routes, model[id].span});
-      }
+  for (const auto id : model.of_kind(BlockType::service)) {
+    if (const auto proxy = proxy_of_address_holder(model, id)) {
+      edges.push_back({id, *proxy, model::EdgeKind::routes, model[id].span});
     }
+  }
+  for (const auto& [service, proxy] : model.runners) {
     for (const auto& [path, mount] : model::ServiceView(model[service]).mounts()) {
       edges.push_back({proxy, *mount.volume(), model::EdgeKind::mounts, mount.span()});
     }
@@ -237,7 +281,7 @@ Picture make(const Model& model, bool everything) {
   }
   add_servers(builder);
   add_edges(builder, model.edges);
-  add_edges(builder, edges_of_proxies(model));
+  if (everything) add_edges(builder, edges_of_proxies(model));
   add_edges(builder, edges_to_schedulers(model));
   return std::move(builder.picture);
 }
@@ -245,7 +289,6 @@ Picture make(const Model& model, bool everything) {
 Picture make(const Model& model, const topology::Breach& breach) {
   Picture picture;
   picture.cluster = model[model.cluster].path;
-  picture.subject = "the reach of an intruder";
   const auto kind = model.jobs.contains(breach.workload) ? BlockType::job : model[breach.workload].kind;
   auto details = breach.exceptions;
   details.insert(details.begin(), details.empty() ? "breached" : "breached, and not isolated:");

@@ -48,6 +48,7 @@ struct Node {
   bool flagged = false;        ///< Highlighted because it has a suppression.
   std::vector<std::string> details = {};  ///< Lines that replace the subtitle.
   bool outside_pools = false;  ///< An app whose tasks run on hosts that the cluster does not declare.
+  std::int64_t hosts = 0;      ///< The number of hosts that run the containers of an unfolded node.
 };
 
 struct Edge {
@@ -89,15 +90,15 @@ struct Group {
 struct Picture {
   std::string cluster;
   std::string environment;  ///< Empty if no environment was selected.
-  std::string subject = "dependencies and placement";
   std::vector<Group> groups;
   std::vector<Node> nodes;
   std::vector<Edge> edges;  ///< Sorted and unique.
   Resources apps;           ///< The sum over all apps.
 };
 
-/// Builds the picture of the services, proxies, apps and agent pools of a valid model.
-/// If `everything` is set, images, bases, volumes and secrets are included too.
+/// Builds the picture of the workloads, agent pools and mounted volumes of a valid model, as the project
+/// declares them. If `everything` is set, it also has images, bases and secrets, and the declarations that
+/// library components and the compiler add.
 Picture make(const model::Model& model, bool everything);
 
 /// Builds the picture of the ports, secrets and volumes that an intruder gets.
@@ -113,6 +114,7 @@ bool keep_around(Picture& picture, const std::string& name);
 std::vector<std::string> names(const Picture& picture);
 
 /// Shrinks a large picture by merging declarations with similar edges and machines with the same containers.
+/// Also drops each `reads` edge that is parallel to another edge.
 void fold(Picture& picture);
 
 }  // namespace herdc::diagram

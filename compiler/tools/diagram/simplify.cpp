@@ -296,13 +296,25 @@ void fold_machines(Group& group) {
   group.machines = std::move(folded);
 }
 
+/// Removes "reads values of" where another edge already connects the same two nodes.
+void drop_parallel_reads(Picture& picture) {
+  std::set<std::pair<std::size_t, std::size_t>> connected;
+  for (const auto& edge : picture.edges) {
+    if (edge.kind != Dependency::reads) connected.emplace(edge.from, edge.to);
+  }
+  std::erase_if(picture.edges, [&](const Edge& edge) {
+    return edge.kind == Dependency::reads && connected.contains({edge.from, edge.to});
+  });
+}
+
 }  // namespace
 
 void fold(Picture& picture) {
+  drop_parallel_reads(picture);
   // Fold leaf kinds first, so that a dependency of only one app or service does not prevent merging those.
-  for (const auto kind :
-       {BlockType::route, BlockType::secret, BlockType::volume, BlockType::base, BlockType::image,
-        BlockType::slaves, BlockType::app, BlockType::job, BlockType::service, BlockType::proxy}) {
+  for (const auto kind : {BlockType::route, BlockType::secret, BlockType::volume, BlockType::base,
+                          BlockType::image, BlockType::slaves, BlockType::app, BlockType::job,
+                          BlockType::group, BlockType::service, BlockType::proxy}) {
     fold_kind(picture, kind);
   }
   for (auto& group : picture.groups) fold_machines(group);
