@@ -99,12 +99,31 @@ nav:
           - how-to/troubleshoot.md
           - how-to/leave.md
   - Reference:
+      - Blocks:
+          - Overview: reference/blocks/README.md
+          - cluster: reference/blocks/cluster.md
+          - machines: reference/blocks/machines.md
+          - service: reference/blocks/service.md
+          - job: reference/blocks/job.md
+          - proxy: reference/blocks/proxy.md
+          - volume: reference/blocks/volume.md
+          - secret: reference/blocks/secret.md
+          - image: reference/blocks/image.md
+          - base: reference/blocks/base.md
+          - app: reference/blocks/app.md
+          - agents: reference/blocks/slaves.md
+          - kubernetes: reference/blocks/kubernetes.md
+          - network: reference/blocks/network.md
+          - dns: reference/blocks/dns.md
+          - dhcp: reference/blocks/dhcp.md
+          - pxe: reference/blocks/pxe.md
+          - group: reference/blocks/group.md
+          - policy: reference/blocks/policy.md
+          - test: reference/blocks/test.md
       - Language:
           - reference/language.md
           - reference/types.md
           - reference/functions.md
-          - reference/blocks.md
-          - Fields: reference/fields.md
           - reference/components.md
           - reference/dockerfiles.md
           - reference/formatting.md

@@ -55,7 +55,8 @@ herdc_layer(remote INCLUDES api platform FENCE ${NETTLE} yaml-cpp libarchive)
 herdc_library(tools)
 herdc_layer(tools/diagram INCLUDES topology)
 herdc_layer(tools/local INCLUDES backend)
-herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
+herdc_layer(tools FOLDERS audit blame fix reference report testing INCLUDES pipeline output
+  FENCE tomlplusplus::tomlplusplus)
 herdc_layer(tools/project INCLUDES tools diff format)
 herdc_layer(tools/pin INCLUDES project remote)
 
@@ -73,7 +74,7 @@ herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import checkout local FENC
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 
-# Embedded files: the standard library, the pages of `herdc explain`, and the template of `herdc init`.
+# Embedded files: the standard library, the pages of `herdc explain` and `reference`, and the template of `herdc init`.
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/*.herd ${CMAKE_SOURCE_DIR}/stdlib/*.sh
   ${CMAKE_SOURCE_DIR}/stdlib/*Dockerfile ${CMAKE_SOURCE_DIR}/stdlib/*.pl
   ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk ${CMAKE_SOURCE_DIR}/stdlib/*.xml
@@ -84,6 +85,8 @@ herdc_embed(herdc_model host_layout ${CMAKE_CURRENT_SOURCE_DIR}/runtime
   ${CMAKE_CURRENT_SOURCE_DIR}/runtime/common/layout.txt)
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
+file(GLOB block_pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/reference/blocks/*.md)
+herdc_embed(herdc_tools block_pages ${CMAKE_SOURCE_DIR}/docs/reference/blocks ${block_pages})
 file(GLOB_RECURSE runtime_files CONFIGURE_DEPENDS runtime/*)
 list(FILTER runtime_files EXCLUDE REGEX "\\.(cpp|h|md|shellcheckrc)$")
 herdc_embed(herdc_runtime runtime_files ${CMAKE_CURRENT_SOURCE_DIR}/runtime ${runtime_files})

@@ -350,9 +350,9 @@ void add_reference(CLI::App& app, Options& options) {
                  "Block type, field or library component, such as service.memory or std.postgres.server; "
                  "omit to list all block types")
       ->type_name("KIND[.FIELD]");
-  app.add_option("--format", options.format,
-                 "Output format; markdown and json print the complete reference, json also its keywords, "
-                 "functions, types and units")
+  app.add_option(
+         "--format", options.format,
+         "Output format; json prints the complete reference, with keywords, functions, types and units")
       ->check(one_of({"text", "json", "markdown"}))
       ->capture_default_str()
       ->type_name("FORMAT");

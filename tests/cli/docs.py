@@ -30,7 +30,7 @@ DOCS = ROOT / "docs"
 # The diagnostic pages have their own tests, and the contributor recipes edit the compiler.
 PAGES = [ROOT / "README.md", DOCS / "index.md",
          *sorted(page for topic in ("tutorial", "how-to", "reference", "concepts")
-                 for page in (DOCS / topic).glob("*.md"))]
+                 for page in (DOCS / topic).rglob("*.md"))]
 ITEM = re.compile(r"^<!-- (?P<directive>example|setup): (?P<argument>[^\n]*) -->$"
                   r"|^(?P<indent> *)```(?P<tags>[^\n]+)\n(?P<body>.*?)^(?P=indent)```$", re.DOTALL | re.MULTILINE)
 PRELUDE = re.search(r"```herd prelude\n(.*?)```", (DOCS / "reference/language.md").read_text(), re.DOTALL)[1]

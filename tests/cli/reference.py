@@ -1,21 +1,63 @@
-"""`herdc reference`, and docs/reference/fields.md, which it writes."""
+"""`herdc reference`, and the pages that it generates. docs.py compiles the examples of those pages."""
+import json
 import os
+import re
+import textwrap
 
 from herdc import ROOT, Case, main
 
-PAGE = ROOT / "docs/reference/fields.md"
+BLOCKS = ROOT / "docs/reference/blocks"
+GENERATED = re.compile(r"<!-- Generated from [^\n]* -->\n(.*)\n<!-- End of the generated part\. -->", re.DOTALL)
+
+
+class BlockPages(Case):
+    def setUp(self):
+        super().setUp()
+        self.schema = json.loads(self.herdc("reference", "--format=json").out)
+        self.pages = {page.stem: page.read_text() for page in BLOCKS.glob("*.md") if page.stem != "README"}
+
+    def test_all_pages_are_current(self):
+        self.assertCountEqual(self.pages, self.schema["kinds"])
+        for kind, text in self.pages.items():
+            with self.subTest(kind=kind):
+                result = self.herdc("reference", "--format=markdown", kind)
+                self.assert_code(result, 0)
+                start, end = GENERATED.search(text).span(1)
+                if os.environ.get("HERDC_UPDATE") == "1":
+                    (BLOCKS / f"{kind}.md").write_text(text[:start] + result.out + text[end:])
+                else:
+                    self.assertEqual(text[start:end], result.out, "HERDC_UPDATE=1 updates the page")
+
+    def test_each_page_starts_with_the_example_of_the_terminal(self):
+        for kind, text in self.pages.items():
+            with self.subTest(kind=kind):
+                example = re.search(r"```herd\n(.*?)```", text[:GENERATED.search(text).start()], re.DOTALL)
+                self.assertIsNotNone(example, "the page has no example above its fields")
+                keyword = "agents" if kind == "slaves" else kind
+                self.assertRegex(example[1], rf"(?m)^{keyword} ")
+                self.assertIn(textwrap.indent(example[1], "  "), self.herdc("reference", kind).out)
+
+    def test_pages_and_the_terminal_list_all_fields_in_the_same_order(self):
+        for kind, text in self.pages.items():
+            with self.subTest(kind=kind):
+                tables = "".join(re.findall(r"^## (?:\w+ f|F)ields\n\n((?:\|.*\n)+)", text, re.MULTILINE))
+                on_page = re.findall(r"^\| `(\w+)`", tables, re.MULTILINE)
+                self.assertCountEqual(on_page, self.schema["kinds"][kind]["fields"])
+                self.assertEqual(on_page, re.findall(r"^  (\w+) : ", self.herdc("reference", kind).out, re.MULTILINE))
+
+    def test_each_record_is_described_once(self):
+        headings = re.findall(r"^### `(\w+)`$", "".join(self.pages.values()), re.MULTILINE)
+        self.assertCountEqual(headings, self.schema["records"])
+
+    def test_the_common_fields_are_those_of_the_example(self):
+        """The example also has a service, whose `image` and `memory` are not those of the proxy."""
+        common = self.herdc("reference", "proxy").out.split("Common fields:")[1].split("Other fields:")[0]
+        self.assertEqual(re.findall(r"^  (\w+) : ", common, re.MULTILINE), ["on", "route", "tls"])
 
 
 class Reference(Case):
-    def test_the_page_is_current(self):
-        result = self.herdc("reference", "--format=markdown")
-        self.assert_code(result, 0)
-        if os.environ.get("HERDC_UPDATE") == "1":
-            PAGE.write_text(result.out)
-        self.assertEqual(PAGE.read_text(), result.out, "HERDC_UPDATE=1 writes docs/reference/fields.md anew")
-
     def test_the_page_of_the_library_is_current(self):
-        page, result = PAGE.with_name("library.md"), self.herdc("reference", "--format=markdown", "std")
+        page, result = BLOCKS.with_name("library.md"), self.herdc("reference", "--format=markdown", "std")
         if os.environ.get("HERDC_UPDATE") == "1":
             page.write_text(result.out)
         self.assertEqual(page.read_text(), result.out, "HERDC_UPDATE=1 updates docs/reference/library.md")

@@ -14,7 +14,7 @@
 #include "compiler/frontend/resolve/components.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/text.h"
-#include "compiler/tools/report/library_reference.h"
+#include "compiler/tools/reference/library_reference.h"
 
 namespace herdc::lsp {
 namespace {

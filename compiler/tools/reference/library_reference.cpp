@@ -1,4 +1,4 @@
-#include "compiler/tools/report/library_reference.h"
+#include "compiler/tools/reference/library_reference.h"
 
 #include <fmt/format.h>
 
@@ -140,11 +140,10 @@ std::string describe(const LibraryMember& member) {
 
 std::string library_markdown(const std::vector<LibraryModule>& modules) {
   Markdown page =
-      "# Standard library\n\nThis page is generated from the library's sources by `herdc reference "
-      "--markdown "
-      "std`. To look up a component in a\nterminal, run `herdc reference std.postgres.server`. A component "
-      "also "
-      "has the [fields](fields.md) of its kind, and\nan input without a default is required.\n";
+      "# Standard library\n\n"
+      "This page is generated from the library's sources. To look up a component in a terminal, run\n"
+      "`herdc reference std.postgres.server`. A component also has the fields of its\n"
+      "[block](blocks/README.md), and an input without a default is required.\n";
   for (const auto& module : modules) {
     page += "\n## " + Markdown::code(module.name) + "\n\n" + Markdown::built_in(module.doc) + "\n";
     for (const auto& member : module.members) {
