@@ -26,6 +26,11 @@ LEXERS = {"layers": "text"}
 TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "On the host",
           "repository": "In the herdc repository", "fails": "", "prelude": ""}
 
+# The pages of the blocks, and a row of their tables whose field has a name such as `stop_timeout`.
+BLOCKS = DOCS / "reference/blocks"
+FIELD_ROW = re.compile(r"^\| `(?P<name>\w+_\w+)` \| \[?`.* \| (?P<description>.*) \|$", re.MULTILINE)
+FIELD_WEIGHT = 2  # see search_weight
+
 
 def on_files(files, config):
     """Adds the pages that live outside docs/, and the style sheet."""
@@ -57,6 +62,9 @@ def on_page_markdown(markdown, page, **_):
     markdown = re.sub(r"^( *)```(\w+)(.*)$", fence, markdown, flags=re.MULTILINE)
     # GitHub needs an escaped `|` even in the code of a table cell, but Python-Markdown would show the backslash.
     markdown = re.sub(r"^ *\|.*", unescape_code, markdown, flags=re.MULTILINE)
+    if source.parent == BLOCKS:
+        for name in searchable_fields(source):
+            markdown = markdown.replace(f"\n| `{name}`", f'\n| <span id="field-{name}"></span>`{name}`', 1)
     if source == DOCS / "diagnostics/README.md":
         markdown += "\n## All codes\n\n| Code | Description |\n|---|---|\n"
         for path in sorted(source.parent.glob("HERD*.md")):
@@ -80,7 +88,23 @@ def on_post_build(config):
             entries.append({**entry, "boost": search_weight(location)})
         elif "#" not in location:
             entries.append({"location": location, "title": Path(location).name, "text": ""})
+    for page in sorted(BLOCKS.glob("*.md")):
+        for name, text in searchable_fields(page).items():
+            # Words match as prefixes, so a title such as "install_generation" would hide the installation guide.
+            entries.append({"location": f"reference/blocks/{page.stem}/#field-{name}", "title": "Definition",
+                            "text": f"{name}: {text}", "boost": FIELD_WEIGHT})
     path.write_text(json.dumps({**index, "docs": entries}))
+
+
+def searchable_fields(page):
+    """Returns the descriptions of the fields that get their own search entry, by name.
+
+    A match in a long table ranks below any mention in a guide. Plain words such as `restart` should find the guides.
+    """
+    fields = {}
+    for row in FIELD_ROW.finditer(page.read_text()):
+        fields.setdefault(row["name"], re.sub(r"\]\(.*?\)|[`*\[\]]", "", row["description"]))
+    return fields
 
 
 def search_weight(location):
