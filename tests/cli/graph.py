@@ -30,9 +30,9 @@ class Graph(Case):
         self.assert_code(result, 0)
         return result.out
 
-    def drawn(self):
+    def drawn(self, *words):
         """Returns the y, the x and the content of each string in the SVG, in reading order."""
-        texts = xml.fromstring(self.graph("--format=svg")).iter(SVG + "text")
+        texts = xml.fromstring(self.graph("--format=svg", *words)).iter(SVG + "text")
         return sorted((float(text.get("y")), float(text.get("x")), text.text) for text in texts)
 
     def many(self):
@@ -100,6 +100,10 @@ proxy edge { on = ops, vip = "10.0.0.100", route "*" { to = api.ports.http } }
         self.assertRegex(text, r"edge +proxy on 3 hosts\n")
         self.assertRegex(text, r"api +2 cpus, 128 MiB\n +edge +1.1 cpus, 320 MiB\n")
         self.assertNotRegex(text, r"api-2|edge-address|edge\.servers")
+
+    def test_the_targets_of_a_breach_form_a_column(self):
+        rows = [y for y, _, text in self.drawn("--breach=web", DATABASE) if text.startswith("key[")]
+        self.assertEqual(len(set(rows)), 2)
 
     def test_json_has_each_declaration(self):
         self.many()

@@ -43,8 +43,9 @@ std::string name(const Model& model, DeclId id) {
 /// Returns the proxy whose virtual IP address the service `id` holds, if there is one.
 std::optional<DeclId> proxy_of_address_holder(const Model& model, DeclId id) {
   for (const auto proxy : model.of_kind(BlockType::proxy)) {
-    if (model::ProxyView(model[proxy]).vip() && model[id].path == model[proxy].path + "-address")
+    if (model::ProxyView(model[proxy]).vip() && model[id].path == model[proxy].path + "-address") {
       return proxy;
+    }
   }
   return std::nullopt;
 }
@@ -289,6 +290,7 @@ Picture make(const Model& model, bool everything) {
 Picture make(const Model& model, const topology::Breach& breach) {
   Picture picture;
   picture.cluster = model[model.cluster].path;
+  picture.is_left_to_right = true;
   const auto kind = model.jobs.contains(breach.workload) ? BlockType::job : model[breach.workload].kind;
   auto details = breach.exceptions;
   details.insert(details.begin(), details.empty() ? "breached" : "breached, and not isolated:");

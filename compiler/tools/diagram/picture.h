@@ -92,8 +92,9 @@ struct Picture {
   std::string environment;  ///< Empty if no environment was selected.
   std::vector<Group> groups;
   std::vector<Node> nodes;
-  std::vector<Edge> edges;  ///< Sorted and unique.
-  Resources apps;           ///< The sum over all apps.
+  std::vector<Edge> edges;        ///< Sorted and unique.
+  Resources apps;                 ///< The sum over all apps.
+  bool is_left_to_right = false;  ///< Suits one node with many neighbors, which then form a column.
 };
 
 /// Builds the picture of the workloads, agent pools and mounted volumes of a valid model, as the project

@@ -67,7 +67,7 @@ const std::vector<NodeStyle>& node_styles() {
        .kinds = {BlockType::port, BlockType::route},
        .fill = "#ffffff",
        .border = "#6b7280",
-       .dot_shape = "ellipse",
+       .dot_shape = "box",
        .mermaid_shape = "([LABEL])"},
       {.name = "host",
        .heading = "pools",
