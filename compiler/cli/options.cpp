@@ -329,7 +329,7 @@ void add_graph(CLI::App& app, Options& options) {
   app.add_option("--around", options.around,
                  "Show only the dependencies and dependents of a declaration, or the workloads of a host")
       ->type_name("NAME");
-  app.add_flag("--all", options.everything, "Include images, base images, volumes and secrets");
+  app.add_flag("--all", options.everything, "Include images, secrets and the parts of library components");
   app.add_option("--breach", options.breach, "Show only what an intruder in a service, a job or an app gets")
       ->type_name("NAME")
       ->excludes("--around")
@@ -350,9 +350,9 @@ void add_reference(CLI::App& app, Options& options) {
                  "Block type, field or library component, such as service.memory or std.postgres.server; "
                  "omit to list all block types")
       ->type_name("KIND[.FIELD]");
-  app.add_option("--format", options.format,
-                 "Output format; markdown and json print the complete reference, json also its keywords, "
-                 "functions, types and units")
+  app.add_option(
+         "--format", options.format,
+         "Output format; json prints the complete reference, with keywords, functions, types and units")
       ->check(one_of({"text", "json", "markdown"}))
       ->capture_default_str()
       ->type_name("FORMAT");
