@@ -62,6 +62,7 @@ integration_set=(
   neovim python3-pygments                          # consumers of `herdc lsp` and of editors/
   fish zsh mandoc                                  # consumers of `herdc completion` and `herdc man`
   dpkg-dev file                                    # CPack needs them for the dependencies of the package
+  python3-pytest python3-pytest-xdist              # the tests of the proxy and of marathon/launch.sh
   python3-grpcio                                   # a gRPC client and server for the proxy
   python3-jsonschema                               # validates Marathon apps and SARIF
   python3-ruamel.yaml                              # a YAML 1.2 parser for the test of the YAML printer

@@ -17,7 +17,7 @@ from client import PROXY, ask, until
 from proxy import Proxy
 from proxy_backends import VERSION, Marathon
 
-PROXY_RIG = Path(__file__).parent.parent / "integration/proxy/haproxy"
+PROXY_RIG = Path(__file__).parent.parent / "integration/proxy/rig"
 WORK, HERDC = Path(sys.argv[1]), sys.argv[2]
 ROUTES, TASKS, INTERVAL = 5000, 2000, 2
 

@@ -10,7 +10,7 @@ import sys
 
 from herdc import ROOT, Case, main
 
-sys.path.append(str(ROOT / "tests/integration/schedulers"))
+sys.path.append(str(ROOT / "tests/integration/schedulers/launch"))
 from launch_fixture import CLUSTER, Fixture  # noqa: E402
 
 

@@ -7,11 +7,11 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
 
 require_herdc
-require haproxy socat jq curl openssl python3 ip setpriv
+require haproxy socat jq curl openssl pytest ip setpriv
 isolate "$@"
 
 mkdir "$WORK/project"
-cp "$integration/proxy/haproxy/cluster.herd" "$integration/proxy/haproxy/herd.lock" "$WORK/project/"
+cp "$integration/proxy/haproxy/cluster.herd" "$integration/proxy/rig/herd.lock" "$WORK/project/"
 "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
 cp -r "$WORK/project/generated/edge-test" "$WORK/tree"
 
@@ -27,4 +27,4 @@ done < <(find "$WORK/$root/examples" "$root/tests/golden" "$WORK/tree" -regex '.
 ((number > 1)) || fail "no configuration was found"
 
 "$harness/virtual_host.sh" --name edge1 --address 10.88.0.1/24 --work "$WORK" -- \
-  "$integration/proxy/haproxy/machine.sh" "$WORK"
+  "$integration/proxy/haproxy/machine.sh" "$WORK" "$@"

@@ -6,11 +6,11 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
 
 require_herdc
-require haproxy socat jq curl openssl python3 ip setpriv
+require haproxy socat jq curl openssl pytest ip setpriv
 isolate "$@"
 
 mkdir "$WORK/project"
-cp "$integration/proxy/haproxy/herd.lock" "$WORK/project/"
+cp "$integration/proxy/rig/herd.lock" "$WORK/project/"
 build() { # NAME SED-SCRIPT
   sed "$2" "$integration/proxy/haproxy_schedulers/cluster.herd" >"$WORK/project/cluster.herd"
   "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
@@ -30,5 +30,4 @@ definition() { sed -n '/^definition()/,/^}/p' "$WORK/$1/core/edge.sh"; }
 diff <(definition tree) <(definition kubernetes) || fail "a move would replace the proxy's container"
 
 "$harness/virtual_host.sh" --name edge1 --address 10.88.0.1/24 --work "$WORK" -- \
-  env PYTHONPATH="$fakes:$integration/proxy/haproxy" \
-  python3 -B "$integration/proxy/haproxy_schedulers/machine.py" "$WORK"
+  env WORK="$WORK" python3 -B -m pytest --exitfirst "$integration/proxy/haproxy_schedulers" "$@"

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # Runs the generated marathon/launch.sh against a fake Marathon, and checks its requests, output and exit status. The
-# cases are in launch.py, and each has its own fake on loopback.
+# cases are in launch/, and each has its own fake on loopback.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
 
 require_herdc
-require curl jq python3
+require curl jq pytest
 work_directory
 export HERDC
-cp "$root/examples/factual/herd.lock" "$WORK/"
-"$integration/schedulers/launch.py" "$WORK"
+/usr/bin/python3 -B -m pytest --numprocesses=4 --basetemp="$WORK/cases" "$integration/schedulers/launch" "$@"

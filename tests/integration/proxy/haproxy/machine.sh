@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Runs on the virtual host of haproxy.sh. Installs the scripts where the image has them, checks every configuration with
-# HAProxy, and executes machine.py.
+# HAProxy, and executes pytest. Usage: machine.sh WORK [PYTEST_OPTION…].
 set -euo pipefail
 
 WORK=$1
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../harness/sandbox.sh"
 
-"$integration/proxy/haproxy/install.sh" "$WORK/tree"
+"$integration/proxy/rig/install.sh" "$WORK/tree"
 
 certificate() { # FILE NAME
   openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj "/CN=$2" -addext "subjectAltName=DNS:$2" \
@@ -30,4 +30,4 @@ done
 
 certificate "$WORK/first.pem" mesos.example.com
 certificate "$WORK/second.pem" wiki.example.com
-exec env PYTHONDONTWRITEBYTECODE=1 PYTHONPATH="$fakes" python3 "$integration/proxy/haproxy/machine.py" "$WORK"
+exec env WORK="$WORK" python3 -B -m pytest "$integration/proxy/haproxy" "${@:2}"

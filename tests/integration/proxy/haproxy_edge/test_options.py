@@ -6,7 +6,9 @@ import ssl
 import struct
 import time
 
-from client import PROXY, check, get, until
+import pytest
+
+from client import PROXY, get, until
 from files import certificate, certificates, deliver, run
 from proxy import Proxy
 from proxy_backends import Marathon, Server, named
@@ -28,20 +30,26 @@ class ProtectedMarathon(Marathon):
             handler.reply(401)
 
 
-def set_up(work):
-    for address in (BALANCER, TRUSTED, OUTSIDER):
-        run("ip", "addr", "add", address, "dev", "lo")
-    deliver("supplied", certificate("*.example.com"))
-    deliver("login", LOGIN + "\n")
-    deliver("tokens", "origin s3cret\n")
+@pytest.fixture(scope="module")
+def marathon():
     marathon = ProtectedMarathon("127.0.2.1", 18080)
     marathon.app("/shop", 1, checks=0)
     marathon.tasks = [Marathon.task("/shop", "cow1", [1, 18201], alive=None)]
     Server("127.0.3.1", 18201, named("first"))
     Server("127.0.3.1", 18202, named("second"))
+    return marathon
+
+
+@pytest.fixture(scope="module", autouse=True)
+def proxy(work, marathon):
+    for address in (BALANCER, TRUSTED, OUTSIDER):
+        run("ip", "addr", "add", address, "dev", "lo")
+    deliver("supplied", certificate("*.example.com"))
+    deliver("login", LOGIN + "\n")
+    deliver("tokens", "origin s3cret\n")
     proxy = Proxy("options", work)
     proxy.start()
-    return {"proxy": proxy, "marathon": marathon}
+    return proxy
 
 
 def connect(source=PROXY, preamble=b"", port=HTTP, address=PROXY):
@@ -81,32 +89,32 @@ def last_header(origin, name):
     return origin.seen[-1][2].get(name)
 
 
-def configuration_has_no_warnings(proxy, **_):
+def test_configuration_has_no_warnings(proxy):
     code, output = proxy.command("check")
-    check(code == 0 and "WARNING" not in output, output)
+    assert code == 0 and "WARNING" not in output, output
 
 
-def header_size_is_limited(**_):
+def test_header_size_is_limited():
     for size, expected in ((32000, 200), (33000, 431), (80000, 400)):
         found = get("www.example.com", port=HTTP, headers={"Cookie": "x" * size}).status
-        check(found == expected, f"{size} bytes of headers: {found}")
+        assert found == expected, f"{size} bytes of headers: {found}"
 
 
-def proxy_protocol_supplies_the_address(origin, **_):
+def test_proxy_protocol_supplies_the_address(origin):
     for header in (version_1, version_2):
         for connection in (connect(BALANCER, header("203.0.113.9")),
                            secure(connect(BALANCER, header("203.0.113.9"), HTTPS))):
-            check(status(connection, "inside.example.com") == 200, "allow_from did not see the client's address")
-            check(last_header(origin, "x-forwarded-for") == "203.0.113.9", origin.seen[-1])
+            assert status(connection, "inside.example.com") == 200, "allow_from did not see the client's address"
+            assert last_header(origin, "x-forwarded-for") == "203.0.113.9", origin.seen[-1]
             connection.close()
-    check(status(connect(BALANCER, version_1("198.51.100.1")), "inside.example.com") == 403,
-          "another client was allowed")
-    check(status(connect(BALANCER)) is None, "a load balancer was accepted without the header")
-    check(status(connect(OUTSIDER, version_1("203.0.113.9")), "inside.example.com") == 400,
-          "an outsider chose its address")
+    assert status(connect(BALANCER, version_1("198.51.100.1")), "inside.example.com") == 403, \
+        "another client was allowed"
+    assert status(connect(BALANCER)) is None, "a load balancer was accepted without the header"
+    assert status(connect(OUTSIDER, version_1("203.0.113.9")), "inside.example.com") == 400, \
+        "an outsider chose its address"
 
 
-def client_connections_are_limited(**_):
+def test_client_connections_are_limited():
     def accepted(count, *arguments):
         held = []
         try:
@@ -117,88 +125,82 @@ def client_connections_are_limited(**_):
         return held
 
     held = accepted(8, OUTSIDER)
-    check(len(held) == 5, f"{len(held)} direct connections")
+    assert len(held) == 5, f"{len(held)} direct connections"
     relayed = accepted(8, BALANCER, version_1("198.51.100.2"))
-    check(len(relayed) == 5, f"{len(relayed)} relayed connections")
-    check(accepted(1, BALANCER, version_1("198.51.100.3")), "the clients of a load balancer share a limit")
-    check(len(accepted(8, TRUSTED)) == 8, "a trusted proxy was limited")
+    assert len(relayed) == 5, f"{len(relayed)} relayed connections"
+    assert accepted(1, BALANCER, version_1("198.51.100.3")), "the clients of a load balancer share a limit"
+    assert len(accepted(8, TRUSTED)) == 8, "a trusted proxy was limited"
     held.pop().close()
     until(5, "a closed connection frees its place", lambda: accepted(1, OUTSIDER))
 
 
-def ipv6_clients_keep_their_address(origin, **_):
+def test_ipv6_clients_keep_their_address(origin):
     for connection in (connect("::1", address="::1"), secure(connect("::1", port=HTTPS, address="::1"))):
-        check(status(connection) == 200 and last_header(origin, "x-forwarded-for") == "::1", origin.seen[-1])
-        check(status(connection, "inside.example.com") == 403, "allow_from admitted an IPv6 client")
-    check(status(connect()) == 200 and last_header(origin, "x-forwarded-for") == PROXY, origin.seen[-1])
+        assert status(connection) == 200 and last_header(origin, "x-forwarded-for") == "::1", origin.seen[-1]
+        assert status(connection, "inside.example.com") == 403, "allow_from admitted an IPv6 client"
+    assert status(connect()) == 200 and last_header(origin, "x-forwarded-for") == PROXY, origin.seen[-1]
 
 
-def statistics_are_restricted(**_):
+def test_statistics_are_restricted():
     page, metrics = get("any", port=STATS), get("any", "/metrics", port=STATS)
-    check("Statistics Report" in page.body and "www.example.com" in page.body, page.body)
-    check('haproxy_backend_http_responses_total{proxy="www.example.com",code="2xx"}' in metrics.body,
-          metrics.body[:500])
-    check('name="action"' not in page.body, "the page can change servers")
+    assert "Statistics Report" in page.body and "www.example.com" in page.body, page.body
+    assert 'haproxy_backend_http_responses_total{proxy="www.example.com",code="2xx"}' in metrics.body, \
+        metrics.body[:500]
+    assert 'name="action"' not in page.body, "the page can change servers"
     for arguments in ({"source": OUTSIDER}, {"source": "::1", "address": "::1"}):
         try:
-            check(status(connect(port=STATS, **arguments)) is None, f"{arguments} reached the statistics")
+            assert status(connect(port=STATS, **arguments)) is None, f"{arguments} reached the statistics"
         except ConnectionError:
             pass
-    check(get("www.example.com", "/metrics", port=HTTP).body == "origin", "the public port serves the metrics")
+    assert get("www.example.com", "/metrics", port=HTTP).body == "origin", "the public port serves the metrics"
 
 
-def marathon_receives_the_credentials(proxy, marathon, **_):
+def test_marathon_receives_the_credentials(proxy, marathon):
     def is_up():
         return get("marathon.example.com", port=HTTP).status == 401  # the proxy does not log clients in
 
     until(10, "the task is discovered", lambda: get("shop.example.com", port=HTTP).body == "first")
-    check(is_up(), "Marathon fails its health check")
+    assert is_up(), "Marathon fails its health check"
     marathon.login = "herd:rotated"
     marathon.tasks[0]["ports"][1] = 18202
     time.sleep(1)  # five health checks
-    check(is_up(), "a rotation of the password fails the health check")
+    assert is_up(), "a rotation of the password fails the health check"
     deliver("login", "no colon")
-    check(proxy.command("check")[0] == 1, "a malformed secret passed validation")
+    assert proxy.command("check")[0] == 1, "a malformed secret passed validation"
     deliver("login", marathon.login)
-    check(proxy.reload() == 0, "the reload failed")
+    assert proxy.reload() == 0, "the reload failed"
     until(10, "the new password is used", lambda: is_up() and get("shop.example.com", port=HTTP).body == "second")
-    check("rotated" not in proxy.log.read_text(), "the password was logged")
+    assert "rotated" not in proxy.log.read_text(), "the password was logged"
 
 
-def raw_lines_take_effect(origin, **_):
+def test_raw_lines_take_effect(origin):
     many = get("www.example.com", port=HTTP,
                headers={f"X-{n}": "1" for n in range(90)} | {f"Forwarded-{n}": "1" for n in range(60)})
-    check(many.status == 200, f"global: {many.status}")
-    check(last_header(origin, "x-frontend") == "http", f"frontend: {origin.seen[-1]}")
-    check(get("down.example.com", port=HTTP).body == "Back soon", "defaults")
+    assert many.status == 200, f"global: {many.status}"
+    assert last_header(origin, "x-frontend") == "http", f"frontend: {origin.seen[-1]}"
+    assert get("down.example.com", port=HTTP).body == "Back soon", "defaults"
     before = len(origin.seen)
     for _ in range(3):
-        check(get("cached.example.com", port=HTTP).body == "origin", "route")
-    check(len(origin.seen) == before + 1, "the cache of `sections` is not used")
-    check(last_header(origin, "x-api-key") == "s3cret", f"secrets: {origin.seen[-1]}")
-    check(status(connect(BALANCER, version_1("203.0.113.9")), "inside.example.com", "/raw") == 204, "route")
-    check(status(connect(), "inside.example.com", "/raw") == 403, "a raw line ran before the access rules")
+        assert get("cached.example.com", port=HTTP).body == "origin", "route"
+    assert len(origin.seen) == before + 1, "the cache of `sections` is not used"
+    assert last_header(origin, "x-api-key") == "s3cret", f"secrets: {origin.seen[-1]}"
+    assert status(connect(BALANCER, version_1("203.0.113.9")), "inside.example.com", "/raw") == 204, "route"
+    assert status(connect(), "inside.example.com", "/raw") == 403, "a raw line ran before the access rules"
 
 
-def an_invalid_raw_line_is_rejected(proxy, **_):
+def test_an_invalid_raw_line_is_rejected(proxy):
     text = proxy.file.read_text()
     proxy.file.write_text(text.replace("tune.http.maxhdr", "tune.http.maxheaders"))
     code, output = proxy.command("check")
     proxy.file.write_text(text)
-    check(code == 1 and "tune.http.maxheaders" in output, output)
+    assert code == 1 and "tune.http.maxheaders" in output, output
 
 
-def supplied_certificates_are_checked(proxy, **_):
-    check(certificates(proxy, "report") == [], certificates(proxy, "report"))
+def test_supplied_certificates_are_checked(proxy):
+    assert certificates(proxy, "report") == []
     others = [f"{name}.example.com" for name in ("WWW", "down", "inside", "cached", "marathon")]
     deliver("supplied", certificate(*others, "*.com", "*.shop.example.com", expired=True))
     found = certificates(proxy, "report")
-    check(len(found) == 2 and found[0].startswith("certificate supplied expired on 2"), found)
-    check(found[1] == "no certificate covers shop.example.com", found)
+    assert len(found) == 2 and found[0].startswith("certificate supplied expired on 2"), found
+    assert found[1] == "no certificate covers shop.example.com", found
     proxy.stop()
-
-
-ALL = [configuration_has_no_warnings, header_size_is_limited, proxy_protocol_supplies_the_address,
-       client_connections_are_limited, ipv6_clients_keep_their_address, statistics_are_restricted,
-       marathon_receives_the_credentials, raw_lines_take_effect, an_invalid_raw_line_is_rejected,
-       supplied_certificates_are_checked]

@@ -9,7 +9,7 @@ import threading
 import time
 import urllib.request
 
-FAKES = pathlib.Path(__file__).resolve().parents[2] / "fakes"
+FAKES = pathlib.Path(__file__).resolve().parents[3] / "fakes"
 ADDRESSES = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 RECORDS = "/herdc-records/"
 CLUSTER = """\
@@ -49,15 +49,6 @@ app web {{
 """
 
 
-class Failed(Exception):
-    pass
-
-
-def check(truth, what):
-    if not truth:
-        raise Failed(what)
-
-
 def free_port():
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
@@ -83,7 +74,7 @@ class Fixture:
                 return
             except OSError:
                 time.sleep(0.05)
-        raise Failed("the fake Marathon does not respond")
+        raise TimeoutError("the fake Marathon does not respond")
 
     def compile(self, db="", web="", more="", source=None, environment=None):
         text = source or CLUSTER.format(version=self.version, port=self.port, db=db, web=web, more=more)
@@ -91,7 +82,7 @@ class Fixture:
         options = ["--env", environment] if environment else []
         run = subprocess.run([os.environ["HERDC"], "build", "cluster.herd", *options], cwd=self.work,
                              capture_output=True, text=True, check=False)
-        check(run.returncode == 0, run.stderr)
+        assert run.returncode == 0, run.stderr
         self.script = self.work / "generated" / (f"demo-{environment}" if environment
                                                  else "demo") / "marathon/launch.sh"
 
@@ -102,7 +93,7 @@ class Fixture:
     def launch(self, *words, code=0, **env):
         process = self.start(*words, **env)
         output, _ = process.communicate(timeout=90)
-        check(process.returncode == code, f"{words}: exit status {process.returncode}, expected {code}\n{output}")
+        assert process.returncode == code, f"{words}: exit status {process.returncode}, expected {code}\n{output}"
         return output
 
     def call(self, path, document=None):
@@ -128,7 +119,7 @@ class Fixture:
         run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True,
                              check=False, timeout=600)
         lines = [json.loads(line) for line in run.stdout.splitlines()]
-        check(run.returncode == code and lines[-1]["kind"] == "launcher", run)
+        assert run.returncode == code and lines[-1]["kind"] == "launcher", run
         return {line["resource"]: line for line in lines}
 
     def app(self, name):

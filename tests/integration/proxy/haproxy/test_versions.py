@@ -4,7 +4,7 @@ The shapes of apps and tasks follow Marathon 1.11: TaskConversion.scala, Network
 """
 import itertools
 
-from client import check, until
+from client import until
 from slots import APP, ONE, THREE, TWO, serving, stay
 from proxy_backends import Marathon
 
@@ -30,7 +30,7 @@ def deploy(marathons, current, tasks, earlier=()):
         marathon.tasks = [{**row, "version": row["version"] or latest} for row in tasks]
 
 
-def test_mixed_versions(plain, marathons, **_):
+def test_mixed_versions(plain, marathons):
     """During a deployment, tasks have `http` at different positions or lack it. Each definition is fetched once."""
     first, second = "2024-01-01T00:00:00.000Z", "2024-01-02T00:00:00.000Z"
     deploy(marathons, host_ports("admin", "http"),
@@ -38,12 +38,12 @@ def test_mixed_versions(plain, marathons, **_):
            {first: host_ports("http", "admin"), second: host_ports("admin", "metrics")})
     until(10, "the port `http` of both versions", serving(plain, ONE, TWO))
     stay(plain, "mixed versions", ONE, TWO)
-    check("no reachable port http" in plain.log.read_text(), "the task without the port is not logged")
+    assert "no reachable port http" in plain.log.read_text(), "the task without the port is not logged"
     fetched = [path for marathon in marathons for _, path, _ in marathon.server.seen if path.endswith(first)]
-    check(len(fetched) <= 2, f"for two proxies, the definition was fetched {len(fetched)} times")
+    assert len(fetched) <= 2, f"for two proxies, the definition was fetched {len(fetched)} times"
 
 
-def test_unavailable_version(plain, marathons, **_):
+def test_unavailable_version(plain, marathons):
     """If its definition is unavailable, an existing task keeps its port and a new task is not added."""
     gone = "2024-02-01T00:00:00.000Z"
     deploy(marathons, host_ports("http", "admin"), [task("cow1", [HTTP, ADMIN])])
@@ -53,7 +53,7 @@ def test_unavailable_version(plain, marathons, **_):
     stay(plain, "the version is not available", ONE)
 
 
-def test_scaled_app(plain, marathons, **_):
+def test_scaled_app(plain, marathons):
     """Versions that scaling created have the current ports, even after Marathon has deleted them."""
     changed = "2024-03-01T00:00:00.000Z"
     deploy(marathons, {**host_ports("http"), "versionInfo": {"lastConfigChangeAt": changed}},
@@ -61,7 +61,7 @@ def test_scaled_app(plain, marathons, **_):
     until(10, "the task from before the scaling", serving(plain, THREE))
 
 
-def test_container_network(plain, marathons, **_):
+def test_container_network(plain, marathons):
     """Tasks list only the ports that have a host port; the other ports are reached at the task's own address."""
     mappings = [{"name": "debug", "containerPort": 1}, {"name": "http", "containerPort": 80, "hostPort": 0},
                 {"name": "admin", "containerPort": 81, "hostPort": 0}]
@@ -75,10 +75,7 @@ def test_container_network(plain, marathons, **_):
     until(10, "the task's own address", serving(plain, THREE))
 
 
-def test_port_removed(plain, marathons, **_):
+def test_port_removed(plain, marathons):
     """When no task has the port any more, its number may belong to another port."""
     deploy(marathons, host_ports("admin"), [task("cow3", [HTTP])])
     until(10, "no server", serving(plain))
-
-
-ALL = [test_mixed_versions, test_unavailable_version, test_scaled_app, test_container_network, test_port_removed]

@@ -6,15 +6,21 @@ import subprocess
 import time
 from pathlib import Path
 
-from client import check, until
+from client import until
 
 STOP_SECONDS = 15  # after which the start script closes the remaining connections
+
+
+def install_scripts(work):
+    """Installs the scripts of the image in the generated directory on this virtual host."""
+    subprocess.run([Path(__file__).with_name("install.sh"), work / "tree"], check=True)
 
 
 class Proxy:
     def __init__(self, name, work, secrets=()):
         self.name = name
-        self.tree = Path(work) / "tree" / "haproxy"
+        self.work = Path(work)
+        self.tree = self.work / "tree" / "haproxy"
         self.root = Path("/run/proxies") / name
         self.config, self.run, self.data = (self.root / part for part in ("config", "run", "data"))
         self.secrets = Path("/run/secrets")  # the path in the configuration
@@ -27,7 +33,7 @@ class Proxy:
         for secret, file in dict(secrets).items():
             shutil.copy(file, self.secrets / secret)
         self.file = self.config / f"{name}.cfg"
-        self.log = Path(work) / f"{name}.log"
+        self.log = self.work / f"{name}.log"
         self.process = None
 
     @property
@@ -59,5 +65,12 @@ class Proxy:
         start = time.monotonic()
         self.process.send_signal(signal.SIGTERM)
         code = self.process.wait(timeout=30)
-        check(code == 0, f"{self.name} exited with status {code}")
+        assert code == 0, f"{self.name} exited with status {code}"
         return time.monotonic() - start
+
+    def close(self):
+        """Stops the proxy if it runs, and deletes its files, so that another test can use its name."""
+        if self.process and self.process.poll() is None:
+            self.stop()
+        shutil.rmtree(self.root)
+        self.log.unlink(missing_ok=True)

@@ -4,7 +4,7 @@ states.
 import re
 import time
 
-from client import check, get, status, until, up
+from client import get, status, until, up
 
 # The stated limits leave out the time that the checks themselves take, which grows with the load of the machine.
 TOLERANCE = 1.5
@@ -15,17 +15,12 @@ def stated_bound(proxy, backend):
     return int(re.search(r"leader within (\d+)s", text)[1])
 
 
-def test_start(plain, **_):
-    """Masters are down until their first check, so only the leader ever receives a request."""
-    until(5, "the leader is up", lambda: up(plain.run, "mesos.example.com") == ["m1"])
-
-
 def elect(masters, number):
     masters.leader = number
     return time.monotonic()
 
 
-def test_election(edge, plain, masters, **_):
+def test_election(edge, plain, masters):
     """Tests both check styles: the default on `plain`, and the one from Factual's blog post on `edge`."""
     until(35, "the posted form has its leader", lambda: up(edge.run, "posted.example.com") == ["m1"])
     elected = elect(masters, 2)
@@ -38,30 +33,27 @@ def test_election(edge, plain, masters, **_):
     bound, posted_bound = stated_bound(plain, "mesos.example.com"), stated_bound(edge, "posted.example.com")
     print(f"       new leader: serves after {serves:.1f} s, alone after {alone:.1f} s (limit {bound} s); "
           f"posted form {posted:.1f} s (limit {posted_bound} s)")
-    check(alone <= bound * TOLERANCE, f"alone after {alone:.1f} s, but the limit is {bound} s")
-    check(posted <= posted_bound * TOLERANCE, f"posted form after {posted:.1f} s, but the limit is {posted_bound} s")
-    check(bound == 10 and posted_bound == 30, f"limits {bound} and {posted_bound}")
+    assert alone <= bound * TOLERANCE, f"alone after {alone:.1f} s, but the limit is {bound} s"
+    assert posted <= posted_bound * TOLERANCE, f"posted form after {posted:.1f} s, but the limit is {posted_bound} s"
+    assert bound == 10 and posted_bound == 30, f"limits {bound} and {posted_bound}"
     for _ in range(20):
-        check(get("mesos.example.com").body == "master 2", "a request went to another master")
+        assert get("mesos.example.com").body == "master 2", "a request went to another master"
 
 
-def test_leader_gone(plain, masters, **_):
+def test_leader_gone(plain, masters):
     """After the leader's host dies, requests get 503 until another master is elected."""
     masters.servers[1].close()
     until(12, "the dead leader is out", lambda: up(plain.run, "mesos.example.com") == [])
-    check(get("mesos.example.com").status == 503, "a request succeeded without a leader")
+    assert get("mesos.example.com").status == 503, "a request succeeded without a leader"
     elected = elect(masters, 3)
     until(5, "the next leader", lambda: up(plain.run, "mesos.example.com") == ["m3"])
     took = time.monotonic() - elected
-    check(took <= stated_bound(plain, "mesos.example.com"), f"the next leader was found after {took:.1f} s")
-    check(get("mesos.example.com").body == "master 3", "the wrong master responds")
+    assert took <= stated_bound(plain, "mesos.example.com"), f"the next leader was found after {took:.1f} s"
+    assert get("mesos.example.com").body == "master 3", "the wrong master responds"
 
 
-def test_reload_keeps_the_leader(plain, **_):
+def test_reload_keeps_the_leader(plain):
     """Immediately after a reload, only the leader is up."""
-    check(plain.reload() == 0, f"reload; {plain.log}")
+    assert plain.reload() == 0, f"reload; {plain.log}"
     states = {server: state for (name, server), state in status(plain.run).items() if name == "mesos.example.com"}
-    check([server for server, state in states.items() if state.startswith("UP")] == ["m3"], f"{states}")
-
-
-ALL = [test_start, test_election, test_leader_gone, test_reload_keeps_the_leader]
+    assert [server for server, state in states.items() if state.startswith("UP")] == ["m3"], states

@@ -4,7 +4,10 @@ import socket
 import ssl
 import subprocess
 
-from client import PROXY, ask, check, get, until
+import pytest
+
+from client import PROXY, ask, get, until
+from proxy_backends import Server
 
 HTTP, HTTPS = 18002, 18444
 SHOP, ADMIN = "shop.example.com", "admin.example.com"
@@ -24,6 +27,16 @@ def origin_answer(handler):
     else:
         return handler.reply(200)
     handler.rfile.read()
+
+
+@pytest.fixture(scope="module")
+def origin(close_later):
+    return close_later(Server("127.0.6.1", 18300, origin_answer))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def guarded(start_proxy, origin):
+    return start_proxy("guarded")
 
 
 def send(head):
@@ -46,7 +59,7 @@ def status_over_http2(host):
                                "-H", f"Host: {host}", f"https://{PROXY}:{HTTPS}/"], stdout=subprocess.PIPE).stdout)
 
 
-def test_invalid_hosts(origin, **_):
+def test_invalid_hosts(origin):
     origin.seen.clear()
     hosts = [f"{ADMIN}:80,{SHOP}", f"{ADMIN}, {SHOP}", f"{SHOP},", f",{SHOP}", f"{SHOP}:80,{ADMIN}",
              f"{SHOP}:80@{ADMIN}", f"{SHOP}:{ADMIN}", f"{SHOP}:80:80", f"{SHOP}:65536", f"{SHOP}:80/x",
@@ -63,13 +76,13 @@ def test_invalid_hosts(origin, **_):
         f"GET ftp://{SHOP}/ HTTP/1.1\r\nHost: {SHOP}",
         f"CONNECT {SHOP}:443 HTTP/1.1\r\nHost: {SHOP}:443"]
     wrong = {head: status for head in heads if (status := status_of(head)) != 400}
-    check(not wrong, f"not rejected: {wrong}")
-    check(status_over_http2(f"{ADMIN}:80,{SHOP}") in (0, 400), "not rejected over HTTP/2")
-    check(status_of(f"GET / HTTP/1.1\r\nHost: {ADMIN.upper()}.:443") == 403, "`allow_from` was bypassed")
-    check(not origin.seen, f"the server received {origin.seen}")
+    assert not wrong, f"not rejected: {wrong}"
+    assert status_over_http2(f"{ADMIN}:80,{SHOP}") in (0, 400), "not rejected over HTTP/2"
+    assert status_of(f"GET / HTTP/1.1\r\nHost: {ADMIN.upper()}.:443") == 403, "`allow_from` was bypassed"
+    assert not origin.seen, f"the server received {origin.seen}"
 
 
-def test_server_sees_the_routed_host(origin, **_):
+def test_server_sees_the_routed_host(origin):
     for line, host, expected in (
             ("GET /a?b", "SHOP.Example.com.", ("/a?b", SHOP)),
             ("GET /a/../%2e//b", f"{SHOP}.:65535", ("/a/../%2e//b", f"{SHOP}:65535")),
@@ -78,12 +91,12 @@ def test_server_sees_the_routed_host(origin, **_):
             (f"GET https://{SHOP}", SHOP, ("/", SHOP)),
             ("OPTIONS *", SHOP, ("*", SHOP))):
         status = status_of(f"{line} HTTP/1.1\r\nHost: {host}")
-        check(status == 200, f"{line} for {host}: {status}")
+        assert status == 200, f"{line} for {host}: {status}"
         _, path, headers = origin.seen[-1]
-        check((path, headers["host"]) == expected, f"{line} for {host}: {origin.seen[-1]}")
-    check(status_over_http2("SHOP.example.com.") == 200 and origin.seen[-1][2]["host"] == SHOP, f"{origin.seen[-1]}")
+        assert (path, headers["host"]) == expected, f"{line} for {host}: {origin.seen[-1]}"
+    assert status_over_http2("SHOP.example.com.") == 200 and origin.seen[-1][2]["host"] == SHOP, origin.seen[-1]
     status = status_of(f"GET / HTTP/1.1\r\nHost: {SHOP}\r\nConnection: Upgrade\r\nUpgrade: x, H2c")
-    check(status == 200 and "h2c" not in origin.seen[-1][2].get("upgrade", "").lower(), f"{origin.seen[-1]}")
+    assert status == 200 and "h2c" not in origin.seen[-1][2].get("upgrade", "").lower(), origin.seen[-1]
 
 
 FORGED = dict.fromkeys(
@@ -92,29 +105,28 @@ FORGED = dict.fromkeys(
      "CF-Connecting-IP", "X-Original-Forwarded-For", "X-Original-URL", "X-Rewrite-URL", "X-Host"), "forged")
 
 
-def test_untrusted_forwarding_headers(origin, masters, **_):
+def test_untrusted_forwarding_headers(origin, masters):
     sent = {**FORGED, "X-Request-Id": "kept"}
     get(SHOP, port=HTTPS, source="192.168.7.5", tls=SHOP, headers=sent)
     get("mesos.example.com", "/forged", headers=sent)  # This proxy has no `trusted_proxies`.
     without_list = [headers for server in masters.servers for _, path, headers in server.seen if path == "/forged"]
     for headers, client, proto in ((origin.seen[-1][2], "192.168.7.5", "https"), (without_list[0], PROXY, "http")):
-        check("forged" not in str(headers) and headers["x-request-id"] == "kept", f"{headers}")
-        check((headers["x-forwarded-for"], headers["x-forwarded-proto"]) == (client, proto), f"{headers}")
-    check(get(SHOP, port=HTTP, headers={"X-Forwarded-Proto": "https"}).status == 308, "the redirect was bypassed")
+        assert "forged" not in str(headers) and headers["x-request-id"] == "kept", headers
+        assert (headers["x-forwarded-for"], headers["x-forwarded-proto"]) == (client, proto), headers
+    assert get(SHOP, port=HTTP, headers={"X-Forwarded-Proto": "https"}).status == 308, "the redirect was bypassed"
 
 
-def test_trusted_forwarding_headers(origin, **_):
+def test_trusted_forwarding_headers(origin):
     sent = {"X-Forwarded-For": "10.89.0.7", "X-Forwarded-Proto": "https", "X-Forwarded-Host": "www.example.com"}
-    check(get(SHOP, port=HTTP, source=TRUSTED, headers=sent).status == 200, "a redirect loop behind a load balancer")
+    assert get(SHOP, port=HTTP, source=TRUSTED, headers=sent).status == 200, "a redirect loop behind a load balancer"
     headers = origin.seen[-1][2]
-    check([headers[name.lower()] for name in sent] == [f"10.89.0.7, {TRUSTED}", "https", "www.example.com"],
-          f"{headers}")
-    check(get(SHOP, port=HTTP, source=TRUSTED).status == 308, "plain HTTP is not redirected")
+    assert [headers[name.lower()] for name in sent] == [f"10.89.0.7, {TRUSTED}", "https", "www.example.com"], headers
+    assert get(SHOP, port=HTTP, source=TRUSTED).status == 308, "plain HTTP is not redirected"
     get(SHOP, port=HTTPS, source=TRUSTED, tls=SHOP)
-    check(origin.seen[-1][2]["x-forwarded-proto"] == "https", f"{origin.seen[-1]}")
+    assert origin.seen[-1][2]["x-forwarded-proto"] == "https", origin.seen[-1]
 
 
-def test_allow_from_behind_trusted_proxies(**_):
+def test_allow_from_behind_trusted_proxies():
     allowed, other, relay = "10.89.0.7", "198.51.100.1", "192.168.7.1"
 
     def answer(forwarded_for, source=TRUSTED, host=ADMIN):
@@ -122,18 +134,18 @@ def test_allow_from_behind_trusted_proxies(**_):
         return get(host, port=HTTPS, tls=host, source=source, headers=headers).status
 
     for admitted in (allowed, f"{allowed}:4711", f"{other}, {allowed}", f"{allowed}, {relay}, {relay}"):
-        check(answer(admitted) == 200, f"the client of {admitted!r} was refused")
+        assert answer(admitted) == 200, f"the client of {admitted!r} was refused"
     for refused in (other, f"{allowed}, {other}", f"{allowed}, unknown", f"{allowed}, {other}, {relay}", "2001:db8::1",
                     f"{other}, {relay}, {relay}, {relay}", "localhost"):
-        check(answer(refused) == 403, f"the client of {refused!r} was admitted")
-        check(answer(refused, host=OFFICE) == 403, f"the client of {refused!r} was taken for its load balancer")
-    check(answer(allowed, source=PROXY) == 403, "a client has chosen its address")
-    check(answer(None, host=OFFICE) == 200, "a request of the load balancer itself was refused")
-    check(answer(allowed, host=CLOSED) == 200, "a maintainer behind the load balancer got the notice")
-    check(answer(other, host=CLOSED) == 503, "another client was taken for a maintainer")
+        assert answer(refused) == 403, f"the client of {refused!r} was admitted"
+        assert answer(refused, host=OFFICE) == 403, f"the client of {refused!r} was taken for its load balancer"
+    assert answer(allowed, source=PROXY) == 403, "a client has chosen its address"
+    assert answer(None, host=OFFICE) == 200, "a request of the load balancer itself was refused"
+    assert answer(allowed, host=CLOSED) == 200, "a maintainer behind the load balancer got the notice"
+    assert answer(other, host=CLOSED) == 503, "another client was taken for a maintainer"
 
 
-def test_idle_connections_of_one_client(guarded, **_):
+def test_idle_connections_of_one_client(guarded):
     """Without a limit, 84 connections that send nothing keep the proxy from accepting another one."""
     def hold(source, count):
         until(10, "no connections", lambda: "CurrConns: 0\n" in ask("show info", guarded.run))
@@ -148,7 +160,7 @@ def test_idle_connections_of_one_client(guarded, **_):
             connection.close()
 
     held = hold(STRANGER, 100)
-    check(get(SHOP, port=HTTPS, tls=SHOP, timeout=5).status == 200, "one client has stalled the proxy")
+    assert get(SHOP, port=HTTPS, tls=SHOP, timeout=5).status == 200, "one client has stalled the proxy"
     until(5, "the client keeps 10", lambda: "CurrConns: 10\n" in ask("show info", guarded.run))
     release(held)
     for exempt in (PROXY, TRUSTED, "127.0.0.1"):
@@ -157,31 +169,26 @@ def test_idle_connections_of_one_client(guarded, **_):
         release(held)
 
 
-def test_threads(guarded, plain, **_):
+def test_threads(guarded, plain):
     for proxy, threads in ((plain, 1), (guarded, 3)):
-        check(f"Nbthread: {threads}\n" in ask("show info", proxy.run), f"{proxy.name} does not have {threads} threads")
+        assert f"Nbthread: {threads}\n" in ask("show info", proxy.run), f"{proxy.name} does not have {threads} threads"
 
 
-def test_connection_limit(guarded, **_):
+def test_connection_limit(guarded):
     """With `max_connections = 20`, 18 WebSockets leave room for two requests. More get a 503, which is logged."""
     def wait_for(count):
         until(10, f"{count} connections", lambda: f"CurrConns: {count}\n" in ask("show info", guarded.run))
 
     wait_for(0)
     held = [send(UPGRADE) for _ in range(18)]
-    check({status for status, _ in held} == {101}, f"WebSockets below the limit: {held}")
+    assert {status for status, _ in held} == {101}, f"WebSockets below the limit: {held}"
     status, refused = send(UPGRADE)
-    check(status == 503, f"the 19th WebSocket: {status}")
+    assert status == 503, f"the 19th WebSocket: {status}"
     wait_for(18)  # The proxy closes a refused connection even if the client does not.
     held += [send(f"GET /hold HTTP/1.1\r\nHost: {SHOP}") for _ in range(2)]
-    check([status for status, _ in held[18:]] == [200, 200], "idle WebSockets block other requests")
-    check(status_of(f"GET / HTTP/1.1\r\nHost: {SHOP}") == 503, "a request above the limit")
+    assert [status for status, _ in held[18:]] == [200, 200], "idle WebSockets block other requests"
+    assert status_of(f"GET / HTTP/1.1\r\nHost: {SHOP}") == 503, "a request above the limit"
     until(5, "two log lines", lambda: guarded.log.read_text().count("limit:max_connections/") == 2)
     for _, connection in [*held, (503, refused)]:
         connection.close()
     until(10, "recovery", lambda: status_of(f"GET / HTTP/1.1\r\nHost: {SHOP}") == 200)
-
-
-ALL = [test_invalid_hosts, test_server_sees_the_routed_host, test_untrusted_forwarding_headers,
-       test_trusted_forwarding_headers, test_allow_from_behind_trusted_proxies, test_idle_connections_of_one_client,
-       test_threads, test_connection_limit]

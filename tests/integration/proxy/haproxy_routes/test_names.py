@@ -9,7 +9,8 @@ import threading
 import time
 from pathlib import Path
 
-from client import Load, check, get, status, until
+from client import Load, get, status, until
+from host import configure_resolver
 from proxy_backends import Server
 
 ZONE = Path("/run/names/example.net")
@@ -19,11 +20,6 @@ options {{ directory "{ZONE.parent}"; pid-file none; session-keyfile none; recur
 controls {{ }};
 zone "example.net" {{ type primary; file "{ZONE}"; }};
 """
-
-
-def configure_resolver(text="nameserver 127.0.0.1\n"):
-    Path("/etc/resolv.conf").unlink(missing_ok=True)
-    Path("/etc/resolv.conf").write_text(text)
 
 
 class Delay(socketserver.BaseRequestHandler):
@@ -43,8 +39,8 @@ class Resolver:
         ZONE.parent.mkdir()
         (ZONE.parent / "named.conf").write_text(CONFIG)
         self.process = None
-        relay = socketserver.ThreadingUDPServer(("127.0.0.1", 53), Delay)
-        threading.Thread(target=relay.serve_forever, daemon=True).start()
+        self.relay = socketserver.ThreadingUDPServer(("127.0.0.1", 53), Delay)
+        threading.Thread(target=self.relay.serve_forever, daemon=True).start()
 
     def serve(self, **records):
         """Restarts BIND with an A record for each keyword."""
@@ -59,6 +55,11 @@ class Resolver:
         if self.process:
             self.process.kill()
             self.process.wait()
+
+    def close(self):
+        self.stop()
+        self.relay.shutdown()
+        self.relay.server_close()
 
 
 def start_servers():
@@ -86,30 +87,31 @@ def without_failures(what, action):
     load = Load("plain.example.com", 80)
     action()
     good, bad = load.stop()
-    check(good and not bad, f"{what}: {good} requests succeeded, and these failed: {bad[:5]}")
+    assert good and not bad, f"{what}: {good} requests succeeded, and these failed: {bad[:5]}"
 
 
-def test(proxy):
-    """The proxy has started without a DNS server."""
+def test_names(start_proxy, request):
+    proxy = start_proxy("names")  # without a DNS server
     resolver, sni_names = Resolver(), start_servers()
-    check(answer("plain") == 503, "a name without an address has a server")
+    request.addfinalizer(resolver.close)
+    assert answer("plain") == 503, "a name without an address has a server"
     proxy.stop()
     for unusable in "", "nameserver 192.0.2.53\n":  # as in a container without a network
         configure_resolver(unusable)
-        check(proxy.command("check")[0] == 0, f"the configuration is invalid with the resolver {unusable!r}")
+        assert proxy.command("check")[0] == 0, f"the configuration is invalid with the resolver {unusable!r}"
         proxy.start()
         proxy.stop()
     configure_resolver()
     resolver.serve()
     proxy.start()
-    check(answer("plain") == 503, "a name that does not exist has a server")
+    assert answer("plain") == 503, "a name that does not exist has a server"
 
     resolver.serve(api="127.0.5.1", other="127.0.5.1")
     await_answers("127.0.5.1")
     until(10, "the wrong certificate is refused", lambda: "DOWN" in status(proxy.run)[
         "wrong.example.com", "other.example.net:18443"])
-    check(answer("wrong") == 503, "a server with the certificate of another name receives requests")
-    check(set(sni_names) == {"api.example.net", "other.example.net"}, f"the SNI names are {set(sni_names)}")
+    assert answer("wrong") == 503, "a server with the certificate of another name receives requests"
+    assert set(sni_names) == {"api.example.net", "other.example.net"}, f"the SNI names are {set(sni_names)}"
 
     def move():
         resolver.serve(api="127.0.5.2")
@@ -119,18 +121,17 @@ def test(proxy):
     def switch_to_new_name():
         for file in proxy.file, proxy.file.with_suffix(".routes"):
             file.write_text(file.read_text().replace("api.example.net:18000", "next.example.net:18000"))
-        check(proxy.reload() == 0, "the reload failed")
-        check(answer("plain") == "127.0.5.1", "the new name is not used")
+        assert proxy.reload() == 0, "the reload failed"
+        assert answer("plain") == "127.0.5.1", "the new name is not used"
     resolver.serve(api="127.0.5.2", next="127.0.5.1")
     without_failures("a reload with a new name", switch_to_new_name)
 
     def outlast_resolver():
         resolver.process.send_signal(signal.SIGSTOP)
-        check(proxy.reload() == 0, "the reload failed")
+        assert proxy.reload() == 0, "the reload failed"
         time.sleep(35)  # HAProxy's default is to keep an address for 30 seconds
     without_failures("a DNS server that does not answer", outlast_resolver)
 
     resolver.serve(api="127.0.5.1")
     until(20, "a name that was removed has no server", lambda: answer("plain") == 503)
-    check(answer("tls") == "127.0.5.1", "the proxy no longer follows a name after the outage")
-    resolver.stop()
+    assert answer("tls") == "127.0.5.1", "the proxy no longer follows a name after the outage"

@@ -1,7 +1,7 @@
-"""More cases for launch.py: JSON reports, records, ownership, and the observed behaviour of a real Marathon."""
+"""Tests marathon/launch.sh: JSON reports, records, ownership, and the observed behaviour of a real Marathon."""
 import json
 
-from launch_fixture import FixedResponse, check
+from launch_fixture import FixedResponse
 
 
 def declare(fixture, fields="", name="one", environment=None, more=""):
@@ -31,7 +31,7 @@ def submit_without_record(fixture):
     fixture.control(apps={"/one": json.loads(fixture.script.with_name("one.json").read_text())})
 
 
-def case_changed_instances(fixture):
+def test_changed_instances(fixture):
     """Each new count is applied without a restart, including a return to the first one."""
     declare(fixture, "instances = 2")
     fixture.launch()
@@ -39,23 +39,23 @@ def case_changed_instances(fixture):
     for count in 5, 2:
         declare(fixture, f"instances = {count}")
         output = fixture.launch()
-        check(fixture.app("one")["instances"] == count and started(fixture) == before, output)
+        assert fixture.app("one")["instances"] == count and started(fixture) == before, output
     fixture.control(scale={"/one": 7})
     line = fixture.report("--dry-run")["one"]
-    check(line["action"] == "keep" and "7 live, 2 declared" in line["drift"][0], line)
+    assert line["action"] == "keep" and "7 live, 2 declared" in line["drift"][0], line
 
 
-def case_cancelled_scaling(fixture):
+def test_cancelled_scaling(fixture):
     declare(fixture, "instances = 2")
     fixture.launch()
     declare(fixture, "instances = 5")
     fixture.control(hang=True)
-    check("not healthy" in fixture.report("--wait=0", code=3)["marathon"]["waiting"], "the reason is missing")
+    assert "not healthy" in fixture.report("--wait=0", code=3)["marathon"]["waiting"], "the reason is missing"
     fixture.control(hang=False, scale={"/one": 2})
-    check("instances: 2 -> 5" in fixture.launch("--dry-run"), "the new count is forgotten")
+    assert "instances: 2 -> 5" in fixture.launch("--dry-run"), "the new count is forgotten"
 
 
-def case_json(fixture):
+def test_json(fixture):
     declare(fixture, 'group = "/shop"')
     common = {"kind": "app", "resource": "shop_one", "id": "/shop/one", "scheduler": "marathon"}
     running = {"health": "healthy", "summary": "1 of 1 running"}
@@ -63,34 +63,34 @@ def case_json(fixture):
                             ([], running | {"action": "add"}),
                             (["--dry-run"], running | {"action": "keep", "hosts": ["cow0"]})):
         lines = fixture.report(*words)
-        check(lines == {"shop_one": common | expected, "marathon": {"kind": "launcher", "resource": "marathon"}}, lines)
+        assert lines == {"shop_one": common | expected, "marathon": {"kind": "launcher", "resource": "marathon"}}
     declare(fixture)
     fixture.control(fail=True)
-    check("not healthy" in fixture.report("--wait=0", code=1)["marathon"]["error"], "the reason is missing")
+    assert "not healthy" in fixture.report("--wait=0", code=1)["marathon"]["error"], "the reason is missing"
     lines = fixture.report("--dry-run")
-    check(lines["shop_one"] == common | {"action": "remove"} and lines["one"]["health"] == "unhealthy", lines)
+    assert lines["shop_one"] == common | {"action": "remove"} and lines["one"]["health"] == "unhealthy", lines
 
 
-def case_without_record(fixture):
+def test_without_record(fixture):
     """An app from an earlier launcher receives a record, and keeps its tasks and its count."""
     declare(fixture)
     submit_without_record(fixture)
     fixture.control(scale={"/one": 4})
     fixture.launch("--status")
-    check("/one: update in place" in fixture.launch() and not fixture.changes(), "the app was changed")
-    check("/one: keep" in fixture.launch("--dry-run"), "no record was written")
+    assert "/one: update in place" in fixture.launch() and not fixture.changes(), "the app was changed"
+    assert "/one: keep" in fixture.launch("--dry-run"), "no record was written"
 
 
-def case_removed_default(fixture):
+def test_removed_default(fixture):
     """A removed field is applied although its value looks like a default."""
     declare(fixture, 'accepted_roles = ["*"]')
     fixture.launch()
     declare(fixture)
     output = fixture.launch()
-    check("acceptedResourceRoles" not in fixture.app("one"), output)
+    assert "acceptedResourceRoles" not in fixture.app("one"), output
 
 
-def case_rollback_to_healthy(fixture):
+def test_rollback_to_healthy(fixture):
     """The failed deployment is overridden. Failed and refused versions are skipped, and no port is added."""
     declare(fixture, "env { V = 1 }")
     fixture.launch()
@@ -98,16 +98,16 @@ def case_rollback_to_healthy(fixture):
     for version in 2, 3:
         declare(fixture, f"env {{ V = {version} }}")
         fixture.launch("--wait=0", "--no-rollback=one", code=1)
-        check(fixture.app("one")["env"] == {"V": str(version)}, "the failed version blocks the next one")
+        assert fixture.app("one")["env"] == {"V": str(version)}, "the failed version blocks the next one"
     fixture.control(fail=False)
     fixture.launch("--rollback", "one")
     app = fixture.app("one")
-    check(app["env"] == {"V": "1"} and app["portDefinitions"] == [], app)
+    assert app["env"] == {"V": "1"} and app["portDefinitions"] == [], app
     declare(fixture, "env { V = 1 }")
     fixture.launch("--status")
 
 
-def case_rollback_keeps_one_writer(fixture):
+def test_rollback_keeps_one_writer(fixture):
     declare(fixture)
     fixture.launch()
     fixture.control(hang=True)
@@ -116,10 +116,10 @@ def case_rollback_keeps_one_writer(fixture):
     fixture.control(hang=False)
     fixture.launch("--rollback", "one", "--force=one")  # the fake has no agents
     app = fixture.app("one")
-    check(app["upgradeStrategy"]["maximumOverCapacity"] == 0 and app["unreachableStrategy"] == "disabled", app)
+    assert app["upgradeStrategy"]["maximumOverCapacity"] == 0 and app["unreachableStrategy"] == "disabled", app
 
 
-def case_data_stays_with_its_app(fixture):
+def test_data_stays_with_its_app(fixture):
     """The locations that `herdc plan` prints are those that the launcher finds in Marathon's definitions."""
     def launch(name, volume, code, host="cow1"):
         declare(fixture, name=name, more=f'volume data {{ {volume}, allow HERD6372 because "a fake" }}',
@@ -127,17 +127,17 @@ def case_data_stays_with_its_app(fixture):
                        f'constraints = [["hostname", "CLUSTER", "{host}"]]')
         fixture.requests()
         output = fixture.launch(code=code)
-        check(bool(fixture.changes()) == (code == 0), output)
+        assert bool(fixture.changes()) == (code == 0), output
         return output
 
     launch("one", 'host_path = "/srv/a"', 0)
-    check("in /srv/a on cow1" in launch("one", 'host_path = "/srv/a"', 1, "cow2"), "the old host is not named")
-    check('["marathon:/srv/a"]' in launch("one", "size = 1GiB", 1), "the old path is not named")
+    assert "in /srv/a on cow1" in launch("one", 'host_path = "/srv/a"', 1, "cow2"), "the old host is not named"
+    assert '["marathon:/srv/a"]' in launch("one", "size = 1GiB", 1), "the old path is not named"
     launch("one", 'size = 1GiB, previous { at = ["marathon:/srv/a"], data = "leave" }', 0)
-    check('["marathon:one/data"]' in launch("two", "size = 1GiB", 1), "the old app is not named")
+    assert '["marathon:one/data"]' in launch("two", "size = 1GiB", 1), "the old app is not named"
 
 
-def case_silent_agent(fixture):
+def test_silent_agent(fixture):
     """Marathon still reports the task as running, as it does in the first 75 seconds of a partition."""
     def declare_version(version):
         declare(fixture, f'replication = "single", env {{ V = {version} }}', more=pool(agent.url))
@@ -147,13 +147,13 @@ def case_silent_agent(fixture):
             declare_version(version)
             fixture.launch()
     fixture.requests()
-    check("the agent on cow0 does not answer" in fixture.launch("--restart=one", code=1), "the agent is not named")
+    assert "the agent on cow0 does not answer" in fixture.launch("--restart=one", code=1), "the agent is not named"
     declare_version(3)
     fixture.launch(code=1)
-    check(not fixture.changes(), "the app was changed")
+    assert not fixture.changes(), "the app was changed"
 
 
-def case_restart_once(fixture):
+def test_restart_once(fixture):
     """A restart is repeated only if it had no effect."""
     declare(fixture)
     fixture.launch()
@@ -162,10 +162,10 @@ def case_restart_once(fixture):
         fixture.requests()
         fixture.control(**{fault: 1})
         output = fixture.launch("--restart=one")
-        check(len(fixture.changes()) == requests and started(fixture) != before, output)
+        assert len(fixture.changes()) == requests and started(fixture) != before, output
 
 
-def case_two_environments(fixture):
+def test_two_environments(fixture):
     source = fixture.work / "cluster.herd"
     source.write_text("environment production {}\nenvironment staging {}\n" + source.read_text())
     declare(fixture, environment="production")
@@ -174,16 +174,16 @@ def case_two_environments(fixture):
     declare(fixture, name="two", environment="staging")
     fixture.launch("--prune")
     fixture.launch("--remove=/one", "--take-over=demo/production/")
-    check(fixture.ids() == {"/one", "/two"}, "production's app was removed")
+    assert fixture.ids() == {"/one", "/two"}, "production's app was removed"
     declare(fixture, environment="staging")
-    check("environment production" in fixture.launch("--adopt=one", code=2), "the owner is not named")
-    check(fixture.report("--dry-run")["one"]["claimable"], "the plan does not show the refusal")
+    assert "environment production" in fixture.launch("--adopt=one", code=2), "the owner is not named"
+    assert fixture.report("--dry-run")["one"]["claimable"], "the plan does not show the refusal"
     fixture.launch("--take-over=demo/production/")
     fixture.launch("--status")
-    check(started(fixture) == before, "--take-over replaced the tasks")
+    assert started(fixture) == before, "--take-over replaced the tasks"
 
 
-def case_two_projects(fixture):
+def test_two_projects(fixture):
     lock = fixture.work / "herd.lock"
     for digit, code in ("a", 0), ("b", 2):
         lock.write_text(json.dumps(json.loads(lock.read_text()) | {"project_id": digit * 32}))

@@ -9,7 +9,9 @@ import threading
 import time
 import urllib.request
 
-from client import PROXY, ask, check, get, until
+import pytest
+
+from client import PROXY, ask, get, until
 from files import SECRETS, certificate, certificates, deliver, run
 from proxy import Proxy
 
@@ -69,7 +71,7 @@ class Authority:
     def serial(self, proxy, name):
         connection = self.connect(proxy, name)
         serial = connection.sock.getpeercert()["serialNumber"]
-        check(fetch(connection) == b"origin", "the route does not respond")
+        assert fetch(connection) == b"origin", "the route does not respond"
         return serial
 
 
@@ -88,82 +90,93 @@ def worker(proxy):
     return next(line for line in ask("show info", proxy.run).splitlines() if line.startswith("Pid:"))
 
 
-def set_up(work):
+@pytest.fixture(scope="module", autouse=True)
+def authority(work):
     deliver("supplied", certificate("*.example.com"))
     deliver("pebble", certificate("localhost"))
     deliver("account", run("openssl", "ecparam", "-name", "prime256v1", "-genkey"))
     authority = Authority(work)
     authority.start(lifetime=DAY)
-    return {"one": Proxy("one", work), "two": Proxy("two", work), "authority": authority}
+    return authority
 
 
-def the_account_key_is_validated(one, **_):
+@pytest.fixture(scope="module")
+def one(work):
+    return Proxy("one", work)
+
+
+@pytest.fixture(scope="module")
+def two(work):
+    return Proxy("two", work)
+
+
+def test_the_account_key_is_validated(one):
     code, output = one.command("check")
-    check(code == 0 and "WARNING" not in output, output)
+    assert code == 0 and "WARNING" not in output, output
     key = (SECRETS / "account").read_text()
     deliver("account", run("openssl", "genpkey", "-algorithm", "ed25519"))
     code, output = one.command("check")
-    check(code == 1 and "secret account is not" in output, output)
+    assert code == 1 and "secret account is not" in output, output
     deliver("account", key)
 
 
-def the_first_start_needs_no_certificate(one, **_):
+def test_the_first_start_needs_no_certificate(one):
     one.start()  # nothing answers the challenges yet
-    check(get("a.test", port=HTTPS["one"], tls="a.test").body == "origin", "HTTPS is not served")
+    assert get("a.test", port=HTTPS["one"], tls="a.test").body == "origin", "HTTPS is not served"
     found = certificates(one, "report", "60")
-    check(len(found) == 2 and found[0].startswith("a.test has no certificate yet; the order failed"), found)
-    check("connection refused" in found[0], found)
+    assert len(found) == 2 and found[0].startswith("a.test has no certificate yet; the order failed"), found
+    assert "connection refused" in found[0], found
 
 
-def a_restart_does_not_repeat_a_failed_order(one, authority, **_):
+def test_a_restart_does_not_repeat_a_failed_order(one, authority):
     orders = authority.log.read_text().count("Added order")
     one.stop()
     one.start()
     time.sleep(3)
-    check(authority.log.read_text().count("Added order") == orders == 2, "the failed orders were repeated at once")
+    assert authority.log.read_text().count("Added order") == orders == 2, "the failed orders were repeated at once"
 
 
-def certificates_are_loaded_without_a_reload(one, authority, **_):
+def test_certificates_are_loaded_without_a_reload(one, authority):
     before = worker(one)
     authority.point_at("one")  # the server's address is not in `allow_from` of a.test
     certificates(one, "retry")
     for name in ("a.test", "b.test"):
         until(60, f"{name} has a certificate", lambda: authority.serial(one, name))
-    check(worker(one) == before, "HAProxy was reloaded")
-    check(certificates(one, "report") == [], certificates(one, "report"))
+    assert worker(one) == before, "HAProxy was reloaded"
+    assert certificates(one, "report") == []
 
 
-def only_challenges_are_answered(**_):
-    check(get("b.test", CHALLENGE + "a-Z_9", HTTP["one"]).body.startswith("a-Z_9."), "a challenge is not answered")
+def test_only_challenges_are_answered():
+    assert get("b.test", CHALLENGE + "a-Z_9", HTTP["one"]).body.startswith("a-Z_9."), "a challenge is not answered"
     for path in (CHALLENGE + "<script>", CHALLENGE + "a/b", "/"):
-        check(get("b.test", path, HTTP["one"]).status == 308, f"{path} is not redirected")
-    check(get("c.test", CHALLENGE + "a", HTTP["one"]).status == 404, "the challenge of an unknown name is answered")
+        assert get("b.test", path, HTTP["one"]).status == 308, f"{path} is not redirected"
+    assert get("c.test", CHALLENGE + "a", HTTP["one"]).status == 404, "the challenge of an unknown name is answered"
 
 
-def another_host_answers_the_challenge(one, two, authority, **_):
+def test_another_host_answers_the_challenge(one, two, authority):
     two.start()
-    check(certificates(two, "report", "60") == [], certificates(two, "report"))
+    assert certificates(two, "report", "60") == [], certificates(two, "report")
     until(10, "the certificate is loaded", lambda: authority.serial(two, "a.test") != authority.serial(one, "a.test"))
-    check(authority.issued() == 3, "a name with a supplied certificate was ordered too")
+    assert authority.issued() == 3, "a name with a supplied certificate was ordered too"
     served = get("www.example.com", port=HTTPS["two"], tls="www.example.com").certificate
-    check(ssl.DER_cert_to_PEM_cert(served) in (SECRETS / "supplied").read_text(),
-          "the supplied certificate is not served")
+    assert ssl.DER_cert_to_PEM_cert(served) in (SECRETS / "supplied").read_text(), \
+        "the supplied certificate is not served"
 
 
-def certificates_outlast_reloads_restarts_and_outages(one, two, authority, **_):
+def test_certificates_outlast_reloads_restarts_and_outages(one, two, authority):
     serial = authority.serial(two, "a.test")
     one.stop()
-    check(two.reload() == 0 and authority.serial(two, "a.test") == serial, "the reload lost the certificate")
+    assert two.reload() == 0 and authority.serial(two, "a.test") == serial, "the reload lost the certificate"
     time.sleep(3)
-    check(authority.issued() == 3, "the reload ordered a certificate")
+    assert authority.issued() == 3, "the reload ordered a certificate"
     authority.stop()
     two.stop()
     two.start()
-    check(authority.serial(two, "a.test") == serial, "the restart lost the certificate")
+    assert authority.serial(two, "a.test") == serial, "the restart lost the certificate"
     two.stop()
 
 
-def renewal_drops_no_connection(two, authority, **_):
+def test_renewal_drops_no_connection(two, authority):
     for file in two.data.glob("acme/*/*.pem"):
         file.unlink()
     deliver("account", run("openssl", "genpkey", "-algorithm", "rsa"))  # PKCS #8, and the other kind of thumbprint
@@ -184,21 +197,16 @@ def renewal_drops_no_connection(two, authority, **_):
     thread = threading.Thread(target=load)
     thread.start()
     while thread.is_alive():
-        check(fetch(held) == b"origin", "the held connection failed")
+        assert fetch(held) == b"origin", "the held connection failed"
         thread.join(1)
-    check(not errors and fetch(held) == b"origin" and worker(two) == before, errors)
+    assert not errors and fetch(held) == b"origin" and worker(two) == before, errors
 
 
-def a_failing_renewal_is_reported(two, authority, **_):
+def test_a_failing_renewal_is_reported(two, authority):
     authority.stop()
     for state in ("expires on", "expired on"):
         until(60, f"the report says `{state}`", lambda: time.sleep(1) or any(
             line.startswith(f"the certificate for a.test {state}") and "the order failed" in line
             for line in certificates(two, "report")))
-    check(get("a.test", port=HTTPS["two"], tls="a.test").body == "origin", "the proxy stopped serving")
+    assert get("a.test", port=HTTPS["two"], tls="a.test").body == "origin", "the proxy stopped serving"
     two.stop()
-
-
-ALL = [the_account_key_is_validated, the_first_start_needs_no_certificate, a_restart_does_not_repeat_a_failed_order,
-       certificates_are_loaded_without_a_reload, only_challenges_are_answered, another_host_answers_the_challenge,
-       certificates_outlast_reloads_restarts_and_outages, renewal_drops_no_connection, a_failing_renewal_is_reported]

@@ -8,15 +8,6 @@ import time
 PROXY = "10.88.0.1"
 
 
-class Failure(Exception):
-    pass
-
-
-def check(condition, what):
-    if not condition:
-        raise Failure(what)
-
-
 def until(seconds, what, probe):
     """Waits until `probe()` is true, and returns the elapsed time. `seconds` is enough on an idle machine."""
     seconds *= 3  # other tests and builds may run at the same time
@@ -27,8 +18,7 @@ def until(seconds, what, probe):
                 return time.monotonic() - start
         except OSError:
             pass
-        if time.monotonic() - start > seconds:
-            raise Failure(f"timed out after {seconds} s: {what}")
+        assert time.monotonic() - start <= seconds, f"timed out after {seconds} s: {what}"
         time.sleep(0.05)
 
 
