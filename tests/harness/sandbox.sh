@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034  # variables such as $docker are used by the scripts that source this file
-# Helpers for integration tests. A test exits with status 0 if it passes, and with 77 if it is skipped because a
-# required program is missing. $HERDC is the compiler under test, and $WORK is a temporary directory.
+# What each test with real programs sources first: the paths of the checkout, a work directory $WORK in new namespaces,
+# and background processes. $HERDC is the compiler under test. A test exits with status 77 if it is skipped.
 
 harness=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$harness/../.." && pwd)
@@ -10,7 +10,8 @@ light=$root/tests/light
 scenarios=$root/tests/scenarios
 # shellcheck source=tests/harness/cache.sh
 source "$harness/cache.sh"
-
+# shellcheck source=tests/harness/commands.sh
+source "$harness/commands.sh"
 # shellcheck source=tests/harness/assertions.sh
 source "$harness/assertions.sh"
 

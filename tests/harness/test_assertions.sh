@@ -52,9 +52,20 @@ passes assert_matches '^one +two$'
 fails "no line of the output matches" assert_matches '^two'
 passes assert_equal "the value" a a
 fails "mismatch in the value" assert_equal "the value" '*' a
+passes assert_equal a a
+fails "mismatch in the value" assert_equal a '*'
+passes refute_output three
+fails "the output contains 'two'" refute_output two
 passes assert_empty "the files" true
 fails "mismatch in the files" assert_empty "the files" echo file
 fails "cannot list the files" assert_empty "the files" false
+
+log "no test defines an assertion of the harness again"
+definitions=$(grep -hoE '^(assert|refute|expect)\w*\(\)' "$harness"/*.sh)
+if grep -rnwF --include='*.sh' --include='*.bash' --include='*.bats' --exclude-dir={golden,harness} \
+  "$definitions" "$root/tests"; then
+  fail "use the assertion of the harness, or choose another name"
+fi
 
 # The scenarios' helpers, with hosts that run their commands here and find only the programs in $WORK/bin.
 # shellcheck source=/dev/null

@@ -208,27 +208,16 @@ run_row() (
 
 # --- Assertions ---
 
+# shellcheck source=tests/harness/assertions.sh
+source "$repository/tests/harness/assertions.sh"
+
 # fail MESSAGE: also shows the last run.
 fail() {
   printf '%s\n' "$*" "--- last run (status ${status-none}): ${last_run-}" "${output-}" >&2
   return 1
 }
 
-# assert_equal ACTUAL EXPECTED
-assert_equal() { [[ $1 == "$2" ]] || fail "expected: $2"$'\n'"but got:  $1"; }
-
 assert_status() { [[ $status == "$1" ]] || fail "expected status $1"; }
-
-# assert_output TEXT...: each occurs in the standard output or error.
-assert_output() {
-  local text
-  for text in "$@"; do
-    [[ $output == *"$text"* ]] || fail "expected in the output: $text" || return
-  done
-}
-
-# refute_output TEXT
-refute_output() { [[ $output != *"$1"* ]] || fail "not expected in the output: $1"; }
 
 # assert_file PATH TEXT: ignores final newlines.
 assert_file() {

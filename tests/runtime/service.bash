@@ -27,8 +27,8 @@ assert_log() {
   assert_equal "${text//$'\n  '/$'\n'}" "$*"
 }
 
-# assert_report MEMBERS: the standard output is one report about the service, with exactly these further members.
-assert_report() { assert_equal "$stdout" "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}"; }
+# assert_web_report MEMBERS: the standard output is one report about the service, with exactly these further members.
+assert_web_report() { assert_equal "$stdout" "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}"; }
 
 # The last run has changed no container.
 assert_untouched() { refute_called 'docker @(create|update|stop|start|restart|rename|rm) *'; }

@@ -88,7 +88,7 @@ END
 @test "an unchanged service is left alone, without waiting" {
   web --json
   assert_status 0
-  assert_report '"running":true,"action":"keep"'
+  assert_web_report '"running":true,"action":"keep"'
   assert_untouched
   refute_called 'sleep *'
 }
@@ -194,7 +194,7 @@ END
   write_service web "$present missing:1"
   web --dry-run --json
   assert_status 0
-  assert_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
+  assert_web_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
 }
 
 @test "an update in place is undone if the container is unhealthy, except for a raised limit" {

@@ -85,7 +85,7 @@ END
   write_file "$FAKE/reachable" 10.0.0.2:2181
   web --wait=0 --json
   assert_status 3
-  assert_report '"waiting":"1 of 3 hosts are reachable on port 2181, but not ops3"'
+  assert_web_report '"waiting":"1 of 3 hosts are reachable on port 2181, but not ops3"'
   assert_containers web.prev:exited:no:web:1 web:running:always:checked:1
 
   write_file "$FAKE/reachable" 10.0.0.{2,3}:2181

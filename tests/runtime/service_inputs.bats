@@ -32,7 +32,7 @@ assert_copy() {
   write_service web "$configured" "$reloadable"
   on_docker 'exec web verify' 'echo "manual step: push the zones"'
   web --json
-  assert_report '"running":true,"action":"reload","changes":["config app.conf: changed"],"notes":["push the zones"]'
+  assert_web_report '"running":true,"action":"reload","changes":["config app.conf: changed"],"notes":["push the zones"]'
   assert_called "docker run *source=$state/config/web.next,target=/etc/app,readonly *--entrypoint=validate web:1"
   assert_called 'docker exec web /bin/sh -c kill * HUP'
   refute_called 'docker @(create|stop|start) *'

@@ -125,7 +125,7 @@ END
   stub ss 'echo "LISTEN 0 1 0.0.0.0:61000 *:*"'
   on_docker --after 'start web.surge' 'put "$id.ip" 172.18.0.99'
   web --surge --json
-  assert_report '"endpoints":["local:8080=172.18.0.99:8080","host:80=10.0.0.1:61001"]'
+  assert_web_report '"endpoints":["local:8080=172.18.0.99:8080","host:80=10.0.0.1:61001"]'
   assert_containers web:running:always:web:1 web.surge:running:no:web:2
   refute_called 'docker create * --network-alias=www * --restart=no *'
   [[ $(<"${rules/.rules/.surge.rules}") == *'--dport 61001 -j DROP'* ]]

@@ -48,8 +48,6 @@ launch() {
   ((code == $1)) || fail "launch.sh ${*:2} exited with status $code instead of $1: $output"
 }
 
-same() { [[ $1 == "$2" ]] || fail "$3: expected \`$2\`, found \`$1\`"; }
-
 # inside APP COMMAND…: runs a command in the newest pod of an app.
 inside() {
   kube exec "$(kube get pods --selector "app.kubernetes.io/instance=$1" --sort-by .metadata.creationTimestamp \

@@ -61,7 +61,6 @@ declare_only() {
   cat "$integration/schedulers/nomad/cluster.herd" - >cluster.herd
   compile
 }
-same() { [[ $1 == "$2" ]] || fail "$3: got '$1', expected '$2'"; }
 tasks() {
   api "/v1/job/$1/allocations" '[.[] | select(.ClientStatus == "running" and .DesiredStatus == "run").ID] | sort | .[]'
 }

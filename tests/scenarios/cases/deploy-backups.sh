@@ -33,7 +33,7 @@ slow=(--build-network host --wait 300)
 sql() {
   on "${2:-ops100}" docker exec --env PGPASSWORD="$(<"$source/secrets/db")" db psql -h 127.0.0.1 -U app -Atqc "$1"
 }
-assert_rows() { assert_equal "the rows" "$1" "$(sql 'SELECT count(*) FROM notes' "${2-}")"; }
+assert_row_count() { assert_equal "the rows" "$1" "$(sql 'SELECT count(*) FROM notes' "${2-}")"; }
 
 log "backups to a directory"
 use_cached_images
@@ -48,7 +48,7 @@ on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
 refused 'is empty, but db has backups' herdc run db-guard
 change cluster.herd 'backup = nearby' 'backup = nearby, restore = "latest"'
 deploy --init-volume data-db "${slow[@]}"
-assert_rows 1001
+assert_row_count 1001
 
 log "a restore to a time that is too early, and then to the right one"
 early=$(sql 'SELECT now()')
@@ -60,7 +60,7 @@ refused 'has not been restored' herdc deploy --yes "${slow[@]}"
 for rows in 1001 1002; do
   on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
   deploy --init-volume data-db "${slow[@]}"
-  assert_rows "$rows"
+  assert_row_count "$rows"
   if [[ $rows != 1002 ]]; then
     change cluster.herd "$early" "$late"
   fi
@@ -73,10 +73,10 @@ change cluster.herd "${base_tags[0]}" "${base_tags[1]}"
 echo 'job upgrade from std.postgres.upgrade { of = db }' >>"$source/cluster.herd"
 upgrade=(--skip-check db=HERD7053 "${slow[@]}")
 refused 'the server is running' herdc deploy --yes "${upgrade[@]}"
-assert_rows 1001
+assert_row_count 1001
 on ops100 docker stop db
 deploy "${upgrade[@]}"
-assert_rows 1001
+assert_row_count 1001
 assert_equal "the versions" $'17\n15' "$(on ops100 cat /srv/db/pgdata{,.15}/PG_VERSION)"
 expect 0 workstation herdc run db-test-restore
 sed -i '/^job upgrade/d' "$source/cluster.herd"
@@ -97,10 +97,10 @@ END
 change cluster.herd std.postgres.server std.postgres.patroni
 change cluster.herd 'backup = nearby' 'backup = bucket, etcd = etcd'
 deploy --prune --allow-data-change db-backups "${slow[@]}"
-assert_rows 1001
+assert_row_count 1001
 change cluster.herd 'on = "ops100", memory = 512MiB' 'on = ["ops110", "ops100"], memory = 512MiB'
 deploy --prune --allow-data-change db-backups "${slow[@]}"
-assert_rows 1001 ops110
+assert_row_count 1001 ops110
 expect 0 workstation herdc run db-test-restore
 
 log "new members of etcd found no second cluster while the first one is unreachable"

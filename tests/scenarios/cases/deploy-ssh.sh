@@ -2,8 +2,8 @@
 # reached only through a jump host and on another port.
 start_machines
 
-# assert_refused REGEX: asserts that a deployment fails with one error, which is about ops120 and matches REGEX.
-assert_refused() {
+# assert_no_login REGEX: asserts that a deployment fails with one error, which is about ops120 and matches REGEX.
+assert_no_login() {
   local before
   before=$(snapshot)
   refused ops120 herdc deploy --yes
@@ -13,28 +13,28 @@ assert_refused() {
 }
 
 disconnect ops120
-assert_refused 'unreachable|cannot connect'
+assert_no_login 'unreachable|cannot connect'
 connect ops120
 
 cp "$home/.ssh/known_hosts" "$WORK/known_hosts"
 sed -i "/^ops120/s| .*| $(<"$home/.ssh/id_ed25519.pub")|" "$home/.ssh/known_hosts"
-assert_refused 'host key'
+assert_no_login 'host key'
 sed -i /^ops120/d "$home/.ssh/known_hosts"
-assert_refused 'host key'
+assert_no_login 'host key'
 cp "$WORK/known_hosts" "$home/.ssh/"
 
 on ops120 mv /home/admin/.ssh/authorized_keys{,.off}
-assert_refused 'Permission denied|rejected'
+assert_no_login 'Permission denied|rejected'
 on ops120 mv /home/admin/.ssh/authorized_keys{.off,}
 
 on ops120 mv /etc/sudoers.d/admin{,.off}
-assert_refused sudo
+assert_no_login sudo
 
 # From now on, one server asks for a password, and never remembers it.
 printf '%s\n' 'Defaults timestamp_timeout=0' 'admin ALL=(ALL) ALL' | on ops120 tee /etc/sudoers.d/admin >/dev/null
 echo "it's a \$ecret" >"$home/sudo-password"
 on ops120 chpasswd <<<"admin:$(<"$home/sudo-password")"
-assert_refused --ask-sudo-password
+assert_no_login --ask-sudo-password
 refused "check the password" herdc deploy --yes --sudo-password-file /root/vault-password
 sudo=(--sudo-password-file /root/sudo-password)
 

@@ -18,8 +18,8 @@ edit() { # OLD NEW
   compile
 }
 
-# expect_script STATUS STRING SCRIPT OPTION…: the script must exit with STATUS and print STRING.
-expect_script() {
+# expect_core STATUS STRING SCRIPT OPTION…: the script must exit with STATUS and print STRING.
+expect_core() {
   expect "$1" "$core/$3.sh" "${@:4}"
   assert_output "$2"
 }
@@ -66,8 +66,8 @@ start_docker
 trap '"$docker" ps --all --quiet | xargs -r "$docker" rm --force >/dev/null || true; stop "$dockerd"' EXIT
 compile
 "$docker" import "$(<"$WORK/debian")" "$(script_image "$core/web.sh")" >/dev/null
-expect_script 0 "web: healthy" box-up
-expect_script 0 "web: keep" box-up --dry-run
+expect_core 0 "web: healthy" box-up
+expect_core 0 "web: keep" box-up --dry-run
 [[ $(<"$WORK/out") != *update* ]] || fail "a second run would change something: $(<"$WORK/out")"
 
 check_isolation() {
@@ -89,7 +89,7 @@ check_isolation() {
 log "names resolve, and only the allowed clients can connect"
 check_isolation
 reaches web far 6379 far
-expect_script 0 "succeeded" probe --run
+expect_core 0 "succeeded" probe --run
 reaches db 10.80.0.2 6379 far
 reaches stranger 10.80.0.1 17000 api
 reaches stranger 10.80.0.1 17002 api
@@ -107,9 +107,9 @@ reaches stranger 10.80.0.1 80 api
 reaches stranger "$(address_of db herd-net)" 5432 db
 reaches stranger "$(address_of api herd-net)" 8080 api
 reaches stranger fd80::1 9100 agent
-expect_script 1 "out of date (update in place)" db --status
-expect_script 0 '"changes":["firewall: rules missing or changed' api --dry-run --json
-expect_script 0 "update in place" api
+expect_core 1 "out of date (update in place)" db --status
+expect_core 0 '"changes":["firewall: rules missing or changed' api --dry-run --json
+expect_core 0 "update in place" api
 check_isolation
 
 log "no rule in the table filter comes first, and an earlier one in mangle is drift"
@@ -122,21 +122,21 @@ for row in "iptables FORWARD 10.80.0.1 80 api" "ip6tables INPUT fd80::1 9100 age
   read -r command chain target port name <<<"$row"
   "$command" -t mangle -I "$chain" -j ACCEPT
   reaches stranger "$target" "$port" "$name"
-  expect_script 1 "out of date (update in place)" "$name" --status
-  expect_script 0 "update in place" "$name"
+  expect_core 1 "out of date (update in place)" "$name" --status
+  expect_core 0 "update in place" "$name"
   blocked stranger "$target" "$port"
-  expect_script 0 "up to date" "$name" --status
+  expect_core 0 "up to date" "$name" --status
 done
 
 log "allow_from changes without a restart"
 edit 'host_port = 80, allow_from = "cluster"' 'host_port = 80, allow_from = "10.80.0.99/32"'
-expect_script 0 "-> 80/tcp from 10.80.0.99/32;" api --dry-run
+expect_core 0 "-> 80/tcp from 10.80.0.99/32;" api --dry-run
 blocked stranger 10.80.0.1 80
-expect_script 0 "update in place" api
+expect_core 0 "update in place" api
 reaches stranger 10.80.0.1 80 api
 blocked box2 10.80.0.1 80
 edit 'allow_from = "10.80.0.99/32"' 'allow_from = "cluster"'
-expect_script 0 "update in place" api
+expect_core 0 "update in place" api
 
 log "a failed replacement leaves the previous container's port restricted"
 # On a busy machine, the process may need more than the usual second to get as far as crashing.
@@ -151,7 +151,7 @@ cat >"$WORK/racing/docker" <<END
 exec $docker "\$@"
 END
 chmod +x "$WORK/racing/docker"
-PATH=$WORK/racing:$PATH expect_script 1 "the previous container is running again" api
+PATH=$WORK/racing:$PATH expect_core 1 "the previous container is running again" api
 [[ $("$docker" inspect --format '{{.HostConfig.RestartPolicy.Name}}' api.failed) == no ]] ||
   fail "the failed container would restart"
 wait_for 10 "the previous container" "$docker" exec api bash -c ': </dev/tcp/127.0.0.1/8080'
@@ -159,20 +159,20 @@ reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80
 edit 'ready = 50s, args = [8080, "crash", 7000' 'args = [8080, 7000'
 edit 'host_port = 81,' 'host_port = 80,'
-expect_script 0 "update in place" api
+expect_core 0 "update in place" api
 [[ $(iptables -t mangle -S) != *'--ctorigdstport 81 '* ]] || fail "the rules of the failed container are still loaded"
 [[ $(instances db agent web) == "$(sed 2d <<<"$before")" ]] || fail "a container was restarted"
 
 log "a name follows a replacement and a rollback"
 edit 'args = [5432]' 'args = [5432], env { WORD = "new" }'
-expect_script 0 "replace" db
+expect_core 0 "replace" db
 reaches web db 5432 new
 edit 'args = [5432],' 'ready = 50s, args = [5432, "crash"],'
-expect_script 1 "the previous container is running again" db
+expect_core 1 "the previous container is running again" db
 wait_for 10 "the previous container" "$docker" exec db bash -c ': </dev/tcp/127.0.0.1/5432'
 reaches web db 5432 new
 edit 'ready = 50s, args = [5432, "crash"], env { WORD = "new" }' 'args = [5432]'
-expect_script 0 "replace" db
+expect_core 0 "replace" db
 
 log "the rules are loaded before dockerd starts, as at boot"
 stop "$dockerd"
@@ -182,12 +182,12 @@ start_docker
 wait_for 30 "the containers" "$docker" exec web bash -c \
   ': </dev/tcp/db/5432 </dev/tcp/10.80.0.1/9100 </dev/tcp/10.80.0.1/80'
 check_isolation
-expect_script 0 "up to date" box-up --status
+expect_core 0 "up to date" box-up --status
 
 log "a new client restarts neither itself nor the server"
 before=$(instances api web)
 edit 'after = [db]' 'after = [db, api]'
-expect_script 0 "web: keep" box-up
+expect_core 0 "web: keep" box-up
 reaches web api 8080 api
 reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80
@@ -196,14 +196,14 @@ blocked stranger 10.80.0.1 80
 log "a pruned network is created again"
 "$docker" stop db api web >/dev/null
 "$docker" network prune --force >/dev/null
-expect_script 0 "web: healthy" box-up
+expect_core 0 "web: healthy" box-up
 reaches web db 5432 db
 reaches web api 8080 api
 
 log "removing the services removes the rules and the network"
 sed -i '/^service /,$d' "$source"
 compile
-expect_script 0 "web: removed" box-up --prune
+expect_core 0 "web: removed" box-up --prune
 ! { iptables -t mangle -S && ip6tables -t mangle -S; } | grep -e '-A HERD-.*DROP' || fail "rules are left"
 [[ -z $("$docker" network ls --quiet --filter name=herd-net) ]] || fail "the network is left"
 [[ -z $(ls /etc/herd/firewall) ]] || fail "files are left: $(ls /etc/herd/firewall)"

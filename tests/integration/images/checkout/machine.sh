@@ -30,7 +30,6 @@ printf \
   '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n[engine]\ncgroup_manager = "cgroupfs"\n' \
   >"$CONTAINERS_CONF"
 
-refute_output() { ! grep -qF -- "$1" "$WORK/out" || fail "unexpected \"$1\" in: $(cat "$WORK/out")"; }
 herdc() { expect 0 "$HERDC" "$@"; }
 build() { expect 0 "$tree/images/build.sh" --network host "$@"; }
 commit() { git add -A && git -c user.name=Test -c user.email=test@example.com commit --quiet -m "$1"; }

@@ -194,8 +194,8 @@ expect 0 there "$service" --dry-run
 assert_output "image: load"
 [[ -z $(there images) ]] || fail "--dry-run loaded something"
 
-# refused LABEL TEXT: the script must reject the bundle and print TEXT.
-refused() {
+# assert_bundle_refused LABEL TEXT: the script must reject the bundle and print TEXT.
+assert_bundle_refused() {
   expect 2 there "$service"
   assert_output "$2"
   ! there "$docker" container inspect work >/dev/null 2>&1 || fail "$1: a container was created"
@@ -204,16 +204,16 @@ refused() {
 }
 log "bundles that are corrupt, truncated, of another image, or mislabelled"
 printf 'x' | dd of="$bundles/tool.tar" bs=1 seek=70000 conv=notrunc status=none
-refused "a flipped byte" "is corrupt"
+assert_bundle_refused "a flipped byte" "is corrupt"
 truncate --size=-4096 "$bundles/tool.tar"
-refused "a truncated one" "is corrupt"
+assert_bundle_refused "a truncated one" "is corrupt"
 for end in tar tar.sha256; do cp "$bundles/other.$end" "$bundles/tool.$end"; done
-refused "another image" "contains a different image"
+assert_bundle_refused "another image" "contains a different image"
 [[ -z $(there images) ]] || fail "one of them was loaded"
 cp "$bundles/other.tar" "$bundles/tool.tar"
 printf '# %s %s\n%s  tool.tar\n' "$first" "$(reference)" "$(sha256sum <"$bundles/tool.tar" | cut -d ' ' -f 1)" \
   >"$bundles/tool.tar.sha256"
-refused "a mislabelled one" "did not produce image"
+assert_bundle_refused "a mislabelled one" "did not produce image"
 there without_image
 expect 0 there "$service"
 [[ $(there image_of) == "$first" ]] || fail "the bundle produced the wrong image"

@@ -9,8 +9,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../../harness/sandbox.sh"
 source "$integration/provisioning/dhcp/client.sh"
 trap 'exit 143' TERM
 
-# expect_script STATUS VARIANT: runs the server's script, which must exit with STATUS.
-expect_script() {
+# expect_kea STATUS VARIANT: runs the server's script, which must exit with STATUS.
+expect_kea() {
   expect "$1" "$WORK/$2/core/kea.sh"
   show_output
 }
@@ -28,7 +28,7 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "Kea starts as an unprivileged user, and listens only in the declared network"
-expect_script 0 first
+expect_kea 0 first
 before=$(container)
 [[ $(ps -o uid= -C kea-dhcp4) -eq 6767 ]] || fail "Kea does not run as its own user"
 [[ $(ss -Hlun 'sport = 67' | awk '{ print $4 }') == 10.79.0.1:67 ]] || fail "sockets: $(ss -Hlun)"
@@ -38,15 +38,15 @@ lease 52:54:00:ff:00:01
 assert_fields ip=10.79.0.100
 
 log "a changed MAC address is reloaded, and a bad configuration is rejected"
-expect_script 0 replaced
-expect_script 1 bad
+expect_kea 0 replaced
+expect_kea 1 bad
 assert_output no-such-option
 lease 52:54:00:bb:00:11
 assert_fields ip=10.79.0.11
 [[ $(container) == "$before" ]] || fail "the container changed"
 
 log "a new container keeps the leases"
-expect_script 0 smaller
+expect_kea 0 smaller
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 lease 52:54:00:aa:00:11
 assert_fields ip=10.79.0.11

@@ -7,8 +7,8 @@ WORK=$1
 source "$(dirname "${BASH_SOURCE[0]}")/../../../harness/sandbox.sh"
 trap 'exit 143' TERM
 
-# expect_script STATUS VARIANT STRING: runs the server's script, which must exit with STATUS and print STRING.
-expect_script() {
+# expect_bind STATUS VARIANT STRING: runs the server's script, which must exit with STATUS and print STRING.
+expect_bind() {
   expect "$1" "$WORK/$2/core/bind.sh"
   show_output
   assert_output "$3"
@@ -22,17 +22,17 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "first run, and a second one that changes nothing"
-expect_script 0 first bind
+expect_bind 0 first bind
 mail_is 192.0.2.1
 before=$(container)
-expect_script 0 first ': keep'
+expect_bind 0 first ': keep'
 "$docker" exec bind bash -c "grep -q \"^Uid:.\$(id -u bind)\" /proc/\$(</var/lib/herd/named.pid)/status" ||
   fail "named runs as root"
 
 log "a changed record is a reload, and an invalid zone changes nothing"
-expect_script 0 changed ': reload'
+expect_bind 0 changed ': reload'
 mail_is 192.0.2.2
-expect_script 1 invalid 'bad dotted quad'
+expect_bind 1 invalid 'bad dotted quad'
 mail_is 192.0.2.2
 [[ $(container) == "$before" ]] || fail "the container was replaced"
 

@@ -10,8 +10,8 @@ trap 'exit 143' TERM
 address=10.78.0.7
 copies=/var/lib/herd
 
-# expect_script STATUS VARIANT OPTION…: runs the proxy's script, which must exit with STATUS.
-expect_script() {
+# expect_proxy STATUS VARIANT OPTION…: runs the proxy's script, which must exit with STATUS.
+expect_proxy() {
   expect "$1" "$WORK/$2/core/${script:-edge}.sh" "${@:3}"
   show_output
 }
@@ -45,29 +45,29 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "a missing secret is reported, and nothing is created"
-expect_script 2 first
+expect_proxy 2 first
 assert_output /etc/herd/certificate.pem
 [[ -z $("$docker" ps --all --quiet) ]] || fail "a container was created"
 
 log "first run, and a second one that changes nothing"
 certificate 100
 echo one >/etc/herd/token
-expect_script 0 first
+expect_proxy 0 first
 serves wiki
 [[ $(serial) == serial=64 ]] || fail "wrong certificate: $(serial)"
 before=$(container)
-expect_script 0 first
+expect_proxy 0 first
 assert_output ': keep'
 same_container "$before"
 
 log "a route is added: reload, with a connection held open"
-expect_script 0 route --dry-run
+expect_proxy 0 route --dry-run
 assert_output ': reload'
 curl --silent --max-time 240 --header 'Host: wiki.test.example.com' "http://$address/held" >"$WORK/held" &
 held=$!
 is_held() { [[ $(ss --no-header --tcp --numeric state established "src $address:9001" | wc -l) -ge 1 ]]; }
 wait_for 10 "a pending request" is_held
-expect_script 0 route
+expect_proxy 0 route
 same_container "$before"
 serves second
 serves wiki
@@ -75,13 +75,13 @@ kill -0 "$held" || fail "the held request ended early: $(<"$WORK/held")"
 touch "$WORK/go"
 wait "$held" || fail "the held connection was closed"
 [[ $(<"$WORK/held") == wiki ]] || fail "wrong response on the held connection: $(<"$WORK/held")"
-expect_script 0 route
+expect_proxy 0 route
 assert_output ': keep'
 
 log "an invalid file changes nothing"
 cp -r "$WORK/route" "$WORK/invalid"
 echo bogus >>"$WORK/invalid/haproxy/edge.cfg"
-expect_script 1 invalid
+expect_proxy 1 invalid
 assert_output 'nothing was changed'
 assert_output bogus
 same_container "$before"
@@ -90,34 +90,34 @@ serves second
 log "a valid file that fails to load is rolled back"
 cp -r "$WORK/route" "$WORK/unbindable"
 sed -i 's/^  bind :80$/&\n  bind 203.0.113.9:81/' "$WORK/unbindable/haproxy/edge.cfg"
-expect_script 1 unbindable
+expect_proxy 1 unbindable
 assert_output 'failed to reload the new files'
 assert_output 'reloaded with the previous files'
 same_container "$before"
 serves second
 cmp "$WORK/route/haproxy/edge.cfg" "$copies/config/edge/edge.cfg" || fail "the previous file was not restored"
-expect_script 0 route
+expect_proxy 0 route
 assert_output ': keep'
 
 log "after a run is interrupted between the copy and the signal, the next run reloads"
 cp "$WORK/first/haproxy/edge.cfg" "$copies/config/edge/edge.cfg"
-expect_script 0 route
+expect_proxy 0 route
 assert_output ': reload'
 same_container "$before"
 serves second
 
 log "a rotated certificate causes a reload, and an invalid one changes nothing"
 certificate 200
-expect_script 0 route
+expect_proxy 0 route
 assert_output 'secret certificate: changed'
 same_container "$before"
 [[ $(serial) == serial=C8 ]] || fail "the old certificate is still served: $(serial)"
 echo none >/etc/herd/certificate.pem
-expect_script 1 route
+expect_proxy 1 route
 assert_output 'nothing was changed'
 [[ $(serial) == serial=C8 ]] || fail "wrong certificate: $(serial)"
 certificate 200
-expect_script 0 route
+expect_proxy 0 route
 
 log "the restart policy still applies after reloads"
 pid=$("$docker" inspect --format '{{.State.Pid}}' edge)
@@ -129,7 +129,7 @@ wait_for 30 "wiki after the restart" is_served wiki
 log "a lower memory limit replaces the container"
 before=$(container)
 sed -i 's/^  bind :80$/&\n  # changed as well/' "$WORK/smaller/haproxy/edge.cfg"
-expect_script 0 smaller
+expect_proxy 0 smaller
 assert_output ': replace'
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 serves wiki
@@ -137,14 +137,14 @@ serves wiki
 
 log "a service without a reload signal is restarted when its secret changes"
 script=reader
-expect_script 0 first
+expect_proxy 0 first
 [[ $("$docker" exec reader cat /run/secrets/token) == one ]] || fail "the secret is missing"
 before=$(container reader)
-expect_script 0 first
+expect_proxy 0 first
 assert_output ': keep'
 same_container "$before" reader
 echo two >/etc/herd/token
-expect_script 0 first
+expect_proxy 0 first
 assert_output ': restart'
 [[ $("$docker" exec reader cat /run/secrets/token) == two ]] || fail "the secret was not updated"
 

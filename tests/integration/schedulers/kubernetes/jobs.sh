@@ -53,4 +53,4 @@ END
 chmod +x "$WORK/flaky/kubectl"
 PATH=$WORK/flaky:$PATH launch 0 --run restore
 [[ -d $WORK/flaky/create ]] || fail "no request has failed"
-same "$(kube get jobs --selector app.kubernetes.io/name=restore --output name | wc -l)" 2 "the number of runs"
+assert_equal "the number of runs" 2 "$(kube get jobs --selector app.kubernetes.io/name=restore --output name | wc -l)"

@@ -19,7 +19,7 @@ echo hunter2 >"$HERD_SECRETS/word"
 launch 0
 assert_output 'secret/private.registry: changed'
 launch 0
-same "$output" $'k8s/private: keep\nk8s/private: healthy (1 of 1 running)' "the output"
+assert_equal "the output" $'k8s/private: keep\nk8s/private: healthy (1 of 1 running)' "$output"
 declare_only <<<'app private from small {}'
 launch 0
-same "$(kube get secrets --output name)" "" "the Secrets"
+assert_equal "the Secrets" "" "$(kube get secrets --output name)"

@@ -23,7 +23,7 @@ launch 0 --adopt=db
 edit 'echo one' 'echo two'
 launch 0
 launch 0 --rollback db
-same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
+assert_equal "the data" $'one\ntwo\none' "$(<"$WORK/disk/starts")"
 
 log "the app is not taken away from its volume"
 cp cluster.herd "$WORK/with-data.herd"
@@ -41,13 +41,13 @@ remaining() {
 }
 launch 0 --dry-run --prune
 launch 0 --remove k8s/web
-same "$output" 'k8s/web: remove' "the output"
+assert_equal "the output" 'k8s/web: remove' "$output"
 launch 0 --prune
 assert_output 'k8s/lab_echo.v1: remove' 'k8s/tick: remove' \
   'k8s/db: keep: no longer declared, but has persistent volumes'
 remaining | grep -x pod/db-0 >/dev/null || fail "the app with a volume was removed"
 launch 0 --prune --destroy k8s/db
-same "$(remaining)" $'configmap/kube-root-ca.crt\nconfigmap/other' "the remaining objects"
+assert_equal "the remaining objects" $'configmap/kube-root-ca.crt\nconfigmap/other' "$(remaining)"
 
 log "pruning keeps the objects that a renamed app has taken over"
 declare_only <<<'app shop from small { group = "/retail", name = "web", cmd = "exec sleep 3600" }'

@@ -28,8 +28,8 @@ assert_output 'k8s/lab_echo.v1: add'
 ! kube get namespace lab 2>/dev/null || fail "--dry-run has created the namespace"
 launch 0
 assert_output 'k8s/lab_echo.v1: healthy (1 of 1 running)'
-same "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)" \
-  'namespace/lab labeled' "Pod Security"
+assert_equal "Pod Security" 'namespace/lab labeled' \
+  "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)"
 
 app=lab-echo-v1
 inside $app cat /proc/1/cmdline | cmp - <(printf '%s\0' sh -c 'httpd -f -p 80; :' name "${strings[@]}") ||
@@ -38,25 +38,24 @@ inside $app sh -c "printf '%s\\0'$(printf ' "$V%s"' "${!strings[@]}")" | cmp - <
   fail "the variables differ"
 inside $app sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside $app sh -c 'printf %s "$URL"')" \
+assert_equal "the URL" \
   "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" \
-  "the URL"
-same "$(inside $app sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
+  "$(inside $app sh -c 'printf %s "$URL"')"
+assert_equal "the assembled variable" "{{ $word }}" "$(inside $app sh -c 'printf %s "$LINE"')"
 for secret in word blob; do
   inside $app cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done
 address=$(kube get pods --output 'jsonpath={.items[0].status.podIP}')
-same "$(inside $app sh -c \
+assert_equal "the container" "$address 80 8080 80 80 80,8080 1000 0"$'\nread-only' "$(inside $app sh -c \
   'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP $PORTS $(id -u) $(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)
-  touch /scratch/new && ! touch /tmp/new 2>/dev/null && echo read-only')" \
-  "$address 80 8080 80 80 80,8080 1000 0"$'\nread-only' "the container"
+  touch /scratch/new && ! touch /tmp/new 2>/dev/null && echo read-only')"
 
 log "a second launch changes nothing"
 versions() { kube get deployments,services,secrets --output 'jsonpath={.items[*].metadata.resourceVersion}'; }
 before=$(versions)
 launch 0
-same "$output" $'k8s/lab_echo.v1: keep\nk8s/lab_echo.v1: healthy (1 of 1 running)' "the output"
-same "$(versions)" "$before" "the versions of the objects"
+assert_equal "the output" $'k8s/lab_echo.v1: keep\nk8s/lab_echo.v1: healthy (1 of 1 running)' "$output"
+assert_equal "the versions of the objects" "$before" "$(versions)"
 HERD_SECRETS='' launch 0 --status
 assert_output '1 of 1 running, up to date'
 
@@ -71,6 +70,6 @@ launch 0 --dry-run --json
 assert_output '"changed_secrets":["word"]'
 launch 0
 assert_output 'k8s/lab_echo.v1: replace' "secret/$app: changed"
-same "$(inside $app sh -c 'echo $WORD; cat /run/secrets/word')" $'rotated\nrotated' "the secret"
+assert_equal "the secret" $'rotated\nrotated' "$(inside $app sh -c 'echo $WORD; cat /run/secrets/word')"
 ! { echo "$output" && kube get deployments --output json; } | grep -e rotated -e "$(printf rotated | base64)" ||
   fail "the secret is shown"

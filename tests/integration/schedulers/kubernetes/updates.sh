@@ -15,11 +15,11 @@ assert_output 'k8s/web: add' 'k8s/lab_echo.v1: remove: no longer declared (--pru
 node_port=$(jq '.node_ports.demo["web/http"]' herd.lock)
 answers() { [[ $(on_node curl -s --max-time 5 "http://10.81.0.5:$node_port/") == "$1" ]]; }
 wait_for 120 "the node port" answers one
-same "$(kube get services --output 'jsonpath={.items[*].spec.ports[*].nodePort}')" "$node_port" "the node ports"
+assert_equal "the node ports" "$node_port" "$(kube get services --output 'jsonpath={.items[*].spec.ports[*].nodePort}')"
 launch 0 --logs web --tail 1
-same "$(grep -c 'started one$' <<<"$output")" 2 "the number of logs"
+assert_equal "the number of logs" 2 "$(grep -c 'started one$' <<<"$output")"
 launch 0 --logs web --timestamps --since 2020-01-01T00:00:00.000000000Z
-same "$(grep -c 'Z started one$' <<<"$output")" 2 "the number of lines with a time"
+assert_equal "the number of lines with a time" 2 "$(grep -c 'Z started one$' <<<"$output")"
 launch 0 --logs web --previous 1
 assert_output 'previous terminated container'
 
@@ -28,8 +28,8 @@ kube scale deployment web --replicas 1 >/dev/null
 launch 0 web
 assert_output 'k8s/web: keep' 'instances: 1 live, 2 declared'
 launch 0 --dry-run --json
-same "$(jq -c '[.resource, .action, .health, (.drift | length)]' <<<"$output" | paste -sd ' ')" \
-  '["web","keep","healthy",1] ["lab_echo.v1","remove",null,0] ["k8s",null,null,0]' "the report"
+assert_equal "the report" '["web","keep","healthy",1] ["lab_echo.v1","remove",null,0] ["k8s",null,null,0]' \
+  "$(jq -c '[.resource, .action, .health, (.drift | length)]' <<<"$output" | paste -sd ' ')"
 launch 0 --dry-run --instances=set web
 assert_output 'k8s/web: update in place' 'deployment/web spec.replicas: 1 -> 2'
 edit 'instances = 2' 'instances = 3'
@@ -42,7 +42,7 @@ kube annotate --overwrite deployments web lab-echo-v1 'herdc/record={"owner": "d
 launch 2
 assert_output 'belongs to cluster demo, project other'
 launch 0 --take-over=demo//other --prune
-same "$(kube get replicasets --output name | wc -l)" "$before" "the number of ReplicaSets"
+assert_equal "the number of ReplicaSets" "$before" "$(kube get replicasets --output name | wc -l)"
 kube annotate deployment lab-echo-v1 herdc/record- >/dev/null
 
 log "an update replaces the pods, and removes the objects that the app no longer has"
@@ -54,7 +54,7 @@ assert_output 'out of date'
 launch 0 web
 assert_output 'k8s/web: replace' 'env.VERSION.value: "one" -> "two"' 'ingress/web: remove'
 wait_for 120 "the new version" answers two
-same "$(kube get ingresses,poddisruptionbudgets --output name)" '' "the remaining objects"
+assert_equal "the remaining objects" '' "$(kube get ingresses,poddisruptionbudgets --output name)"
 
 log "--no-rollback leaves a failed update to --rollback"
 edit 'echo $VERSION >' 'exit 7; echo $VERSION >'

@@ -39,8 +39,8 @@ first_run() {
   for path in /etc/apt/keyrings "/disk/ssd/mesos slave" /etc/herd /etc/default/mesos-slave; do
     [[ $(stat -c %A "$path") == *r-? ]] || [[ $(stat -c %A "$path") == *r-- ]] || fail "$path: $(stat -c %A "$path")"
   done
-  (cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --dry-run) >/tmp/out 2>&1 ||
-    fail "with CDPATH: $(cat /tmp/out)"
+  output=$(cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --dry-run 2>&1) ||
+    fail "with CDPATH: $output"
   assert_output 'cow1: keep'
 
   # An existing override file has no final newline.

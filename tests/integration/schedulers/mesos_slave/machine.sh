@@ -34,12 +34,12 @@ provision() {
   shift 2
   : >"$STATE/calls"
   "$script" --monitor 0 "$@" >/tmp/out 2>&1 || code=$?
-  [[ $code == "$expected" ]] || fail "$step: $script $*: exit status $code, expected $expected: $(cat /tmp/out)"
+  output=$(</tmp/out)
+  [[ $code == "$expected" ]] || fail "$step: $script $*: exit status $code, expected $expected: $output"
 }
 
 # Prints the arguments that the init wrapper would pass to the agent now.
 agent_flags() { "$fakes/mesos_init_wrapper.sh" '' "$program" | tr '\0' '\n'; }
-assert_output() { grep -qF -e "$1" /tmp/out || fail "$step: the output lacks: $1: $(cat /tmp/out)"; }
 calls() { # asserts the mutating calls, in order
   [[ $(cat "$STATE/calls") == "$1" ]] || fail "$step: calls: $(cat "$STATE/calls"), expected: $1"
 }

@@ -54,7 +54,7 @@ kill -STOP "$box2"
 launch 1
 kill -CONT "$box2"
 assert_output 'the agent on box2 does not answer'
-same "$(api /v1/job/db '.TaskGroups[0].Tasks[0].Env.V')" null "the submitted version"
+assert_equal "the submitted version" null "$(api /v1/job/db '.TaskGroups[0].Tasks[0].Env.V')"
 has_same_tasks() { [[ $(tasks db) == "$before" ]]; }
 wait_for 120 "the second client to return" has_same_tasks
 
@@ -64,10 +64,10 @@ launch 0
 node=$(node_of db) before=$(tasks db)
 launch 1 --drain "$node"
 assert_output 'could move to an outdated copy of the volume data'
-same "$(tasks db)" "$before" "the task"
+assert_equal "the task" "$before" "$(tasks db)"
 launch 0 "$(grep -o -- '--destroy=db@[0-9a-f]*' <<<"$output")"
 launch 0 --drain "$node"
-same "$(tasks db)" '' "the task on the drained client"
+assert_equal "the task on the drained client" '' "$(tasks db)"
 launch 0 --undrain "$node"
 launch 0
-same "$(node_of db)" "$node" "the client of the task"
+assert_equal "the client of the task" "$node" "$(node_of db)"

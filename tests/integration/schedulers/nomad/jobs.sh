@@ -38,7 +38,7 @@ nomad system gc
 batch 'echo migrate >>/results/once' 'pids = 100'
 launch 0
 assert_output 'nomad/migrate: update in place'
-same "$(paste -sd , /srv/results/once)" prepare,migrate "the runs"
+assert_equal "the runs" prepare,migrate "$(paste -sd , /srv/results/once)"
 
 log "a manual job runs on request, and a scheduled job by itself"
 HERD_SECRETS='' launch 0 --status restore
@@ -46,7 +46,8 @@ assert_output 'nomad/restore: manual, up to date'
 HERD_SECRETS='' launch 0 --run restore
 assert_output "restored in /bin on worker with {{{ x }}} \${HOST} {{ in red }} as red"
 launch 0 --status --json restore
-same "$(jq -c 'select(.kind == "job") | [.health, has("last_run")]' "$WORK/out")" '["succeeded",true]' "the report"
+assert_equal "the report" '["succeeded",true]' \
+  "$(jq -c 'select(.kind == "job") | [.health, has("last_run")]' "$WORK/out")"
 wait_for 180 "the scheduled run" grep -x red /srv/results/report
 HERD_SECRETS='' launch 0 --run report
 assert_output 'nomad/report: succeeded'

@@ -28,17 +28,17 @@ done
 
 log "--prune removes the undeclared jobs of this cluster with their runs and secrets"
 launch 0 --prune
-same "$(all_jobs)" 'foreign foreignother plain store' "the jobs"
-same "$(api /v1/vars length)" 0 "the number of variables"
+assert_equal "the jobs" 'foreign foreignother plain store' "$(all_jobs)"
+assert_equal "the number of variables" 0 "$(api /v1/vars length)"
 
 log "a persistent volume survives an update, and only --destroy deletes it"
 store v2
 launch 0 store
-same "$(inside store cat /data/file | paste -sd ,)" v1,v2 "the data"
+assert_equal "the data" v1,v2 "$(inside store cat /data/file | paste -sd ,)"
 declare_only </dev/null
 launch 0 --prune
 assert_output 'nomad/store: keep: no longer declared, but has persistent volumes'
 launch 0 --prune --destroy=store
-same "$(all_jobs)" 'foreign foreignother' "the jobs"
-same "$(api '/v1/volumes?type=host' length)" 0 "the number of volumes"
-same "$(docker ps -q)" '' "the containers"
+assert_equal "the jobs" 'foreign foreignother' "$(all_jobs)"
+assert_equal "the number of volumes" 0 "$(api '/v1/volumes?type=host' length)"
+assert_equal "the containers" '' "$(docker ps -q)"

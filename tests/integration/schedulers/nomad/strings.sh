@@ -40,31 +40,31 @@ inside "$id" cat /proc/1/cmdline |
   cmp - <(printf '%s\0' /sbin/docker-init -- sh -c 'sleep 86400; :' name "${strings[@]}") ||
   fail "the arguments differ: $(inside "$id" cat /proc/1/cmdline | tr '\0' '|')"
 mapfile -d '' variables < <(inside "$id" sh -c "printf '%s\\0' $(printf '"$V%s" ' "${!strings[@]}")")
-for i in "${!strings[@]}"; do same "${variables[i]}" "${strings[i]}" "the variable V$i"; done
+for i in "${!strings[@]}"; do assert_equal "the variable V$i" "${strings[i]}" "${variables[i]}"; done
 inside "$id" sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside "$id" sh -c 'printf %s "$URL"')" \
+assert_equal "the URL" \
   "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" \
-  "the URL"
-same "$(inside "$id" sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
+  "$(inside "$id" sh -c 'printf %s "$URL"')"
+assert_equal "the assembled variable" "{{ $word }}" "$(inside "$id" sh -c 'printf %s "$LINE"')"
 for secret in word blob; do
   inside "$id" cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done
 ! nomad job inspect "$id" | grep -F -e last -e "$(base64 <"$HERD_SECRETS/blob")" || fail "the job contains a secret"
 ports=$(api "/v1/allocation/$(tasks "$id")" \
   '.AllocatedResources.Shared.Ports | map({(.Label): .Value}) | add | "\(.http) \(.admin_api)"')
-same "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')" \
-  "10.82.0.5 $ports ${ports% *} ${ports% *}" "the address"
-same "$(inside "$id" sh -c 'echo $(id -u) $(grep "open files" /proc/1/limits | grep -o "[0-9][0-9]*") \
+assert_equal "the address" "10.82.0.5 $ports ${ports% *} ${ports% *}" \
+  "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')"
+assert_equal "the container options" $'1000 500 600 777 shared\nread-only' \
+  "$(inside "$id" sh -c 'echo $(id -u) $(grep "open files" /proc/1/limits | grep -o "[0-9][0-9]*") \
   $(cat /proc/sys/net/core/somaxconn /shared/file)
-  touch /scratch/new && ! touch /new /shared/new 2>/dev/null && echo read-only')" \
-  $'1000 500 600 777 shared\nread-only' "the container options"
+  touch /scratch/new && ! touch /new /shared/new 2>/dev/null && echo read-only')"
 
 log "a second launch changes nothing"
 before=$(api "/v1/job/$id" .JobModifyIndex)
 launch 0
 assert_output 'nomad/lab_echo.v1: keep'
-same "$(api "/v1/job/$id" .JobModifyIndex)" "$before" "the index of the job"
+assert_equal "the index of the job" "$before" "$(api "/v1/job/$id" .JobModifyIndex)"
 
 log "a variable cannot hold a binary secret"
 cp "$HERD_SECRETS/blob" "$HERD_SECRETS/word"

@@ -22,18 +22,18 @@ assert_output 'nomad/web: absent'
 launch 0 --remove=nomad/lab_echo.v1
 launch 0
 assert_output 'nomad/web: healthy (2 of 2 running, 2 healthy)'
-same "$(pages)" 'v1 red,v1 red' "the first version"
+assert_equal "the first version" 'v1 red,v1 red' "$(pages)"
 web v2
 HERD_SECRETS='' launch 1 --status
 assert_output 'nomad/web: 2 of 2 running, 2 healthy, all on box1, out of date'
 launch 0 --dry-run
 assert_output 'nomad/web: replace'
 assert_output 'started v2'
-same "$(api /v1/job/web .Version)" 0 "the version after a dry run"
+assert_equal "the version after a dry run" 0 "$(api /v1/job/web .Version)"
 launch 0
 wait_for 60 "the second version" serves 'v2 red,v2 red'
 HERD_SECRETS='' launch 0 --logs web --tail 1
-same "$(grep -c ' | started v2$' "$WORK/out")" 2 "the logs"
+assert_equal "the logs" 2 "$(grep -c ' | started v2$' "$WORK/out")"
 start follow generated/demo/nomad/launch.sh --logs web --follow
 inside web sh -c 'echo later >/proc/1/fd/2'
 wait_for 60 "the followed log" grep ' | later$' "$WORK/follow.log"
@@ -67,8 +67,8 @@ nomad job scale -detach web 1 >/dev/null
 launch 0
 assert_output 'instances: 1 live, 2 declared'
 launch 0 --dry-run --json
-same "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")" \
-  '["app","keep","healthy",1]' "the report"
+assert_equal "the report" '["app","keep","healthy",1]' \
+  "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")"
 before=$(tasks web)
 launch 0 --restart web
 [[ $(tasks web) != "$before" ]] || fail "--restart kept the task"
@@ -96,7 +96,7 @@ describe_web 'herdc: {"owner": "demo//other"}'
 launch 2
 assert_output 'belongs to cluster demo, project other'
 launch 0 --take-over=demo//other --force=web
-same "$(tasks web)" "$before" "the tasks"
+assert_equal "the tasks" "$before" "$(tasks web)"
 
 log "a new spread is noticed, although Nomad's plan omits it"
 sed -i 's/instances = 1/&, placement { spread = ["disk"] }/' cluster.herd

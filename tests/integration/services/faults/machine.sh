@@ -31,12 +31,13 @@ inject() {
   fi
 }
 
-# run_variant VARIANT SERVICE [OPTION…]: sets `code`, and writes the output to /tmp/out. The script has its own
+# run_variant VARIANT SERVICE [OPTION…]: sets `code`, and `output` from /tmp/out. The script has its own
 # process group, so `kill -KILL 0` in a hook simulates a power failure.
 run_variant() {
   code=0
   { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/faults/core/$2.sh" \
     "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
+  output=$(</tmp/out)
 }
 
 assert_status() { ((code == $1)) || fail "$description: exit status $code, expected $1: $(cat /tmp/out)"; }
@@ -47,12 +48,10 @@ containers() {
   "$docker" ps --all --quiet | xargs --no-run-if-empty "$docker" inspect --format "$format" |
     sed -E 's/^\/([^ ]+ [^ ]+ [^ ]*).* LEVEL=([^ ]+).*/\1 \2/; s/^\///; s/ PATH=.*//' | LC_ALL=C sort | paste -sd ,
 }
-assert_containers() {
+assert_states() {
   [[ $(containers) == "$1" ]] ||
     fail "$description: the containers are \`$(containers)\`, expected \`$1\`: $(cat /tmp/out)"
 }
-
-assert_output() { grep -qF -- "$1" /tmp/out || fail "$description: the output lacks \"$1\": $(cat /tmp/out)"; }
 
 # edited SERVICE NAME SED: writes an edited copy of a service's script to NAME.sh. The write is atomic, because the
 # other virtual host shares the directory and may be running a script of that name.
@@ -101,11 +100,11 @@ power_cut_then_full_disk() { # CALL WHAT-IS-LEFT
   run_variant old web
   inject "[[ \$* != '$1' ]] || kill -KILL 0"
   run_variant new web
-  assert_containers "$2"
+  assert_states "$2"
   inject '[[ $1 != create ]] || { echo "no space left on device" >&2; exit 1; }'
   run_variant new web
   assert_status 1
-  assert_containers "web running always old"
+  assert_states "web running always old"
   cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf ||
     fail "$description: the new configuration is still installed"
 }
@@ -118,7 +117,7 @@ test_docker_restarts_at_stop() {
   docker_restarts
   run_variant new web
   assert_status 1
-  assert_containers "web running always old"
+  assert_states "web running always old"
 }
 
 test_docker_restarts_at_start() {
@@ -129,7 +128,7 @@ test_docker_restarts_at_start() {
   docker_restarts
   run_variant new web
   assert_status 1
-  assert_containers "web running always old,web.failed created no new"
+  assert_states "web running always old,web.failed created no new"
   [[ $(</tmp/out) != *EMPTY* ]] || fail "an empty variable counts as a change: $(cat /tmp/out)"
 }
 
@@ -138,12 +137,12 @@ test_crashes_after_a_power_cut() {
   run_variant old web
   inject '[[ $* != "start web" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
   run_variant new web
-  assert_containers "web running always new,web.prev exited no old"
+  assert_states "web running always new,web.prev exited no old"
   # The container has no health check, and its restart count increases with every poll.
   inject "$(filter_inspect 's/^health .*/health none/; s/^restarts .*/restarts $(date +%s)/')"
   run_variant new web
   assert_status 1
-  assert_containers "web running always old,web.failed exited no new"
+  assert_states "web running always old,web.failed exited no new"
 }
 
 test_two_first_runs() {
@@ -166,7 +165,7 @@ test_long_definition() {
   assert_status 0
   run_variant long-new web
   assert_status 0
-  assert_containers "web running always new"
+  assert_states "web running always new"
 }
 
 others_answer() {
@@ -185,11 +184,11 @@ test_adopted_and_unhealthy() {
   inject "$fail_checks"
   run_variant old keeper --adopt --wait 1
   assert_status 3
-  assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
+  assert_states "keeper running always old,keeper.pre-herd exited no theirs"
   others_answer
   run_variant old keeper --wait 1
   assert_status 1
-  assert_containers "keeper running always theirs"
+  assert_states "keeper running always theirs"
   stop "$started"
 }
 
@@ -202,7 +201,7 @@ test_adopted_then_edited() {
   inject "$gate_refuses"
   run_variant new keeper
   assert_status 3
-  assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
+  assert_states "keeper running always old,keeper.pre-herd exited no theirs"
 }
 
 test_hidden_configuration() {
@@ -236,7 +235,7 @@ test_member_that_has_to_stay() {
   inject "$gate_refuses"
   run_variant new keeper
   assert_status 3
-  assert_containers "keeper running always old"
+  assert_states "keeper running always old"
   [[ $(grep ' ops[23]$' "$names") == $'10.81.0.2 ops2\n10.81.0.3 ops3' ]] ||
     fail "$description: its /etc/hosts is $(<"$names")"
 }
@@ -246,7 +245,7 @@ test_gate_unavailable() {
   inject '[[ $* != run*" join keeper "* ]] || exit 125'
   run_variant old keeper
   assert_status 3
-  assert_containers ""
+  assert_states ""
   run_variant old keeper --skip-gate=keeper
   assert_status 0
 }
@@ -276,15 +275,15 @@ test_left_while_stopped() {
   inject '[[ $* != run*" leave keeper "* ]] || { echo "ops1 still belongs to it"; exit 3; }'
   run_variant old keeper-left --leave
   assert_status 3
-  assert_containers "keeper exited always old"
+  assert_states "keeper exited always old"
   inject "$(filter_inspect 's/^state .*/state paused/')"
   run_variant old keeper-left --leave --skip-gate=keeper
   assert_status 2
-  assert_containers "keeper exited always old"
+  assert_states "keeper exited always old"
   inject
   run_variant old keeper-left --leave
   assert_status 0
-  assert_containers ""
+  assert_states ""
   [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"
 }
 
@@ -307,7 +306,7 @@ test_interrupted_group() {
   inject '[[ $1 != stop || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; kill -INT 0; }'
   run_variant new ops-up
   assert_status 1
-  assert_containers "keeper running always old,web running always old"
+  assert_states "keeper running always old,web running always old"
 }
 
 test_killed_in_a_group() {
@@ -323,18 +322,18 @@ test_adopted_without_policy() {
   description="a failed adoption restores a container that has no restart policy; a container with --rm is not adopted"
   # Docker 20.10 shows the empty policy of a container from the Engine API or Compose as it is.
   "$docker" run --detach --name web --restart '' --env LEVEL=theirs by-hand >/dev/null
-  assert_containers "web running  theirs"
+  assert_states "web running  theirs"
   inject '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; exit 1; }'
   run_variant old web --adopt
   assert_status 1
-  assert_containers "web running no theirs"
+  assert_states "web running no theirs"
   "$docker" rm --force web >/dev/null
   "$docker" run --detach --rm --name web --env LEVEL=theirs by-hand >/dev/null
   inject
   run_variant old web --adopt
   assert_status 2
   assert_output "was started with --rm"
-  assert_containers "web running no theirs"
+  assert_states "web running no theirs"
 }
 
 test_slow_start() {
@@ -345,7 +344,7 @@ test_slow_start() {
     $(filter_inspect 's/^health .*/health starting/')"
   run_variant new web --wait 1
   assert_status 0
-  assert_containers "web running always new"
+  assert_states "web running always new"
 }
 
 test_full_disk_after_it_works() {
@@ -359,7 +358,7 @@ test_full_disk_after_it_works() {
   run_variant old keeper-image
   assert_status 0
   assert_output "cannot write to /var/lib/herd/state"
-  assert_containers "keeper running always new"
+  assert_states "keeper running always new"
   [[ $(</var/lib/herd/roll/keeper) =~ ^[0-9a-f]{64}$ ]] ||
     fail "$description: the recorded state is $(</var/lib/herd/roll/keeper)"
 }
@@ -416,7 +415,7 @@ test_broken_while_another_is_down() {
   inject "$fail_checks"
   run_variant old alone-new --wait 1
   assert_status 1
-  assert_containers "keeper running always old,keeper.failed exited no new"
+  assert_states "keeper running always old,keeper.failed exited no new"
 }
 
 for name in "${@:2}"; do
