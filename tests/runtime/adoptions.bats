@@ -83,8 +83,8 @@ check_end() { # PREPARATION CODE RECORDS CONTAINERS
   eval "$1"
   run_bash host/adoptions "load_project; $2"
   refute_called 'docker rm *--volumes*'
-  assert_equal "$(docker fake summary | sed -E 's/p-cache-1:created:no:db:1 |(:no)?:db:1//g')" "$4"
-  assert_equal "$([[ -d $owners/shop/adopted ]] && echo kept || echo deleted)" "$3"
+  assert_equal "$4" "$(docker fake summary | sed -E 's/p-cache-1:created:no:db:1 |(:no)?:db:1//g')"
+  assert_equal "$3" "$([[ -d $owners/shop/adopted ]] && echo kept || echo deleted)"
 }
 
 @test "an adoption ends with all containers restored, or with none" {

@@ -105,7 +105,7 @@ install_config() {
   refute_file "$private"
 
   install_config 1111 one
-  assert_equal "$(stat -c %a "$config/1111/etc/web.conf" "$config/1111/hook" | xargs)" '444 555'
+  assert_equal '444 555' "$(stat -c %a "$config/1111/etc/web.conf" "$config/1111/hook" | xargs)"
   refute_file "$private/apps/far"
 
   # The scheduler replaces the older task, and may roll back to its files.
@@ -134,7 +134,7 @@ install_config() {
   provision "web KEY key '' ''  far '' key '' ops2"
   assert_file "$private/apps/web/environment" KEY=one
   refute_file "$private/apps/far"
-  assert_equal "$(stat -c %a "$private")" 700
+  assert_equal 700 "$(stat -c %a "$private")"
   refute_output restarts
 
   write_file "$FAKE/secrets/key" two
@@ -157,7 +157,7 @@ install_config() {
 @test "the agent's own files can be rolled back until it has stayed up with them" {
   provision "'' GREETING '' \"it's\" ''"
   agent accept_agent_files
-  assert_equal "$(sh -c '. "$0"; echo "$GREETING"' "$HERD_ROOT/etc/default/agentd")" "it's"
+  assert_equal "it's" "$(sh -c '. "$0"; echo "$GREETING"' "$HERD_ROOT/etc/default/agentd")"
 
   provision "'' '' key '' ''"
   assert_file "$private/secrets/key" one

@@ -9,8 +9,8 @@ units=$HERD_ROOT/etc/systemd/system
 setup() { new_locked_host; }
 
 check_metric() { # REPORT METRIC
-  assert_equal "$(awk -v status=0 -f "$repository/compiler/backend/prometheus/runtime/metrics.awk" <<<"{$1}
-{$1}")" "${2-}"
+  assert_equal "${2-}" "$(awk -v status=0 -f "$repository/compiler/backend/prometheus/runtime/metrics.awk" <<<"{$1}
+{$1}")"
 }
 
 @test "what herdc status counts as a failure becomes a metric, once" {
@@ -68,7 +68,7 @@ herd_healthy{service="a",message="a has exited; limit of 32MiB"} 0'
   assert_called 'systemctl restart herd-shop.report.timer'
   assert_file "$HERD_ROOT/etc/tmpfiles.d/herd-shop.conf" "d $HERD_ROOT/run/herd-reports/shop 0755 root root"
   run_bash prepare/report_timer "$code" 30
-  assert_equal "$stdout" 0
+  assert_equal 0 "$stdout"
 
   stub systemctl 'log_call systemctl "$@"; [[ $1 != is-active ]]'
   run_bash prepare/report_timer "$code" 30
@@ -125,7 +125,7 @@ start_reporting() {
     report
     counts+=$probes
   done
-  assert_equal "$counts" 1123
+  assert_equal 1123 "$counts"
   grep -q '^herd_healthy.* 0$' "$metrics"
 }
 
@@ -145,7 +145,7 @@ version_of() {
   start_reporting
   first=$(version_of core/web.sh=1 core/web/etc/a=f)
   [[ $first =~ ^[0-9]+$ ]]
-  assert_equal "$(version_of core/web.sh=1 core/web/etc/a=f core/web.hosts/ops1/a=2 core/web-2.sh=3)" "$first"
+  assert_equal "$first" "$(version_of core/web.sh=1 core/web/etc/a=f core/web.hosts/ops1/a=2 core/web-2.sh=3)"
   [[ $(version_of core/web.sh=2 core/web/etc/a=f) != "$first" ]]
   [[ $(version_of core/web.sh=1 core/web/etc/a=e) != "$first" ]]
 }
@@ -156,14 +156,14 @@ version_of() {
   grep -qx 'herd_deploying 1' "$metrics"
   rm "$LOCK"
   report
-  assert_equal "$(grep -c herd_deploying "$metrics")" 0
+  assert_equal 0 "$(grep -c herd_deploying "$metrics")"
 }
 
 check_change() { # CODE PROBES
   restore_host reporting
   eval "$1" >/dev/null
   report
-  assert_equal "$probes" "$2"
+  assert_equal "$2" "$probes"
 }
 
 @test "a change of the host is reported at once" {

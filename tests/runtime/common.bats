@@ -6,7 +6,7 @@ load harness
 # check_code CODE EXPECTED: runs $preamble and a row's code with $modules. A `\n` in EXPECTED is a line break.
 check_code() {
   run_bash "$modules" "${preamble-}$1"
-  assert_equal "$status $output" "${2//\\n/$'\n'}"
+  assert_equal "${2//\\n/$'\n'}" "$status $output"
 }
 
 @test "messages, lists and pins" {
@@ -34,9 +34,9 @@ END
     print_report service web
     print_report host ops1
     stop_reports; print_report host lost' $'\t\xc3\xa9\xff\xed\xa0\x80'
-  assert_equal "$stderr" log
+  assert_equal log "$stderr"
   local members='"running":true,"changes":["a\"b\\c","\u0009é\ufffd\ufffd\ufffd\ufffd"],"user":"a\"b"'
-  assert_equal "$stdout" '{"kind":"service","resource":"web",'"$members"$'}\n{"kind":"host","resource":"ops1"}'
+  assert_equal '{"kind":"service","resource":"web",'"$members"$'}\n{"kind":"host","resource":"ops1"}' "$stdout"
 }
 
 @test "captured output has no secrets, and keeps the structure of its reports" {
@@ -49,8 +49,8 @@ END
     run_bash common/capture 'start_reports; begin_capture "$FAKE/work"
       capture as_log echo first; "$1" bash "$FAKE/noisy.sh"' "$runner"
     assert_status 3
-    assert_equal "$stdout" "$report"
-    assert_equal "$stderr" $'first\nlog ********\nplain ******** {'
+    assert_equal "$report" "$stdout"
+    assert_equal $'first\nlog ********\nplain ******** {' "$stderr"
   done
 }
 
@@ -78,7 +78,7 @@ END
     has_contents missing "" && has_contents mounted short && ! has_contents missing short || exit
     print_files missing link/file
     stat --format="%a %n" new/file var/lib/herd var/lib/herd/jobs'
-  assert_equal "$output" $'short\n640 new/file\n755 var/lib/herd\n700 var/lib/herd/jobs'
+  assert_equal $'short\n640 new/file\n755 var/lib/herd\n700 var/lib/herd/jobs' "$output"
   assert_called 'sync -- new/.herd-new.*'
 }
 
@@ -88,7 +88,7 @@ END
   run_bash common/files 'cd "$HERD_ROOT"
     print_half() { echo half; stat --format=%a files/.herd-new.* >&2; false; }
     replace_file files/key 0644 print_half || ls -A files'
-  assert_equal "$output" $'key\n600'
+  assert_equal $'key\n600' "$output"
   assert_file "$HERD_ROOT/files/key" old
 }
 
@@ -107,7 +107,7 @@ END
     'hosts_of agents n{1..8} at 10.0.1.{1..7} 192.168.0.9'
   run_bash common/cluster_hosts 'find_cluster_blocks
     echo "${cluster_blocks[*]} ${host_group[n8]} [${host_address[x]}] ${#cluster_hosts[@]}"'
-  assert_equal "$output" '10.0.0.255/32 10.0.1.0/29 192.168.0.9/32 agents [] 11'
+  assert_equal '10.0.0.255/32 10.0.1.0/29 192.168.0.9/32 agents [] 11' "$output"
 }
 
 check_host() { # NAME HOSTS.CONF EXPECTED

@@ -78,7 +78,7 @@ check_change() {
     eval "$code"
     record_volume "${4:-single}"
   done
-  assert_equal "$output" "$3"
+  assert_equal "$3" "$output"
 }
 
 @test "a volume is emptied if nearly all files are gone, even if there are new ones" {
@@ -177,8 +177,8 @@ END
   mkfifo "$data/fifo"
   touch "$data/"$'a\ncount 0 $(b)'
   succeeds db --status
-  assert_equal "$(awk '$1 == "file" { print $6 }' "${record[0]}" | sort | xargs)" 'a%0Acount%200%20%24%28b%29 link one'
-  assert_equal "$(stat --format=%a "${record[0]}")" 600
+  assert_equal 'a%0Acount%200%20%24%28b%29 link one' "$(awk '$1 == "file" { print $6 }' "${record[0]}" | sort | xargs)"
+  assert_equal 600 "$(stat --format=%a "${record[0]}")"
 
   (cd "$data" && touch {1..10100})
   succeeds db --status
@@ -230,7 +230,7 @@ check_backup() { # SETTINGS
   assert_called 'docker create *--env=HERD_EMPTIED_VOLUMES= *'
   lose_data
   succeeds task --run
-  assert_equal "$(docker fake get task env.HERD_EMPTIED_VOLUMES)" rows
+  assert_equal rows "$(docker fake get task env.HERD_EMPTIED_VOLUMES)"
 }
 
 @test "a job learns that a volume which it reads or backs up was emptied" {

@@ -59,7 +59,7 @@ setup() { restore_host incoming; }
   succeeds deploy open_volumes '' "$new_data"
   succeeds db
   assert_containers db:running:always:db:1
-  assert_equal "$(docker fake get db mount./data)" "$new_data"
+  assert_equal "$new_data" "$(docker fake get db mount./data)"
 
   for path in "$data" "$data/below"; do
     write_db "$path"
@@ -118,12 +118,12 @@ setup() { restore_host incoming; }
 
   write_db "$HERD_ROOT/srv/private/rows"
   succeeds db --receive=/data "--hide=$HERD_ROOT/srv/private/rows"
-  assert_equal "$(stat --format %a "$HERD_ROOT/srv/private")" 700
+  assert_equal 700 "$(stat --format %a "$HERD_ROOT/srv/private")"
 }
 
 @test "a recommended option is one word" {
   run_bash common/messages 'is_run_by_herdc=yes; service_option db "$1"' '--drop-mount=/a $(touch ran)'
-  assert_equal "$output" "--service-option 'db=--drop-mount=/a \$(touch ran)'"
+  assert_equal "--service-option 'db=--drop-mount=/a \$(touch ran)'" "$output"
 }
 
 @test "a restore that has written nothing is refused" {
@@ -138,7 +138,7 @@ setup() { restore_host incoming; }
   restore_host committed
   rm -r "$data"
   succeeds deploy delete_copy "$data"
-  assert_equal "$(cut -f 2 "$OWNER/states")" complete
+  assert_equal complete "$(cut -f 2 "$OWNER/states")"
 }
 
 @test "only a copy that is not in use can be filled or deleted" {
@@ -155,7 +155,7 @@ setup() { restore_host incoming; }
 
 @test "a copy reports its bytes" {
   run_bash deploy/transfer 'run_receiver() { printf "   2500000  40%%  1MB/s\rsent 1\n"; }; copy_files /volume'
-  assert_equal "$stderr" $'2500000 40%\nsent 1'
+  assert_equal $'2500000 40%\nsent 1' "$stderr"
 }
 
 @test "a restored volume remembers the lost hosts until each has returned" {
@@ -163,7 +163,7 @@ setup() { restore_host incoming; }
   succeeds deploy open_volumes ops2,ops3 "$new_data"
   succeeds db
   succeeds deploy forget_lost_host ops2 "$new_data"
-  assert_equal "$(grep -F "$new_data"$'\trestored' "$OWNER/states" | cut -f 5)" ops3
+  assert_equal ops3 "$(grep -F "$new_data"$'\trestored' "$OWNER/states" | cut -f 5)"
   succeeds deploy forget_lost_host ops3 "$new_data"
-  assert_equal "$(cut -f 2 "$OWNER/states")" old
+  assert_equal old "$(cut -f 2 "$OWNER/states")"
 }

@@ -24,7 +24,7 @@ setup() { restore_host deployed; }
 probe() { deploy probe '' '' R "$@"; }
 
 # assert_call_count GLOB COUNT
-assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
+assert_call_count() { assert_equal "$1: $2" "$1: $(calls "$1" | wc -l)"; }
 
 @test "Docker is asked once about all services, and a difference is still found" {
   write_service api '--restart=always --env=A=1 app:1'

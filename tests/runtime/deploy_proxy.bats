@@ -28,7 +28,7 @@ assert_changes() {
     line=${line#haproxy }
     changes+="; ${line#set server }"
   done <"$FAKE/calls"
-  assert_equal "${changes#; }" "${1-}"
+  assert_equal "${1-}" "${changes#; }"
 }
 
 # Makes each pause last 100 s, so that the real time that a test takes does not matter.
@@ -65,13 +65,13 @@ assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00";
 
   start_proxy state=deaf
   deploy routes lb
-  assert_equal "$status$stdout" 0
+  assert_equal 0 "$status$stdout"
 }
 
 # assert_requests COUNT: the last run has started that many clients of the proxy, and has asked Docker only once.
 assert_requests() {
-  assert_equal "$(calls 'ask_proxy *' | wc -l)" "$1"
-  assert_equal "$(calls 'docker *' | cut -d ' ' -f 1-3)" 'docker container inspect'
+  assert_equal "$1" "$(calls 'ask_proxy *' | wc -l)"
+  assert_equal 'docker container inspect' "$(calls 'docker *' | cut -d ' ' -f 1-3)"
 }
 
 check_confirmation() { # ROUTE SETTINGS SECONDS
@@ -103,7 +103,7 @@ END
   write_table "$TABLE" plain connection=db
   start_proxy "response=200 'servers=web/ops1 web/ops2 db/ops1' web/ops1.admin=maint web/ops2.address=10.0.0.2:80"
   deploy routes lb 60 web db
-  assert_equal "$(calls 'send_checks *')" 'send_checks 10.0.0.2:80 /up web 200-299,404 10.0.0.1:80'
+  assert_equal 'send_checks 10.0.0.2:80 /up web 200-299,404 10.0.0.1:80' "$(calls 'send_checks *')"
   assert_requests 2
   refute_called 'sleep *'
 }
@@ -112,7 +112,7 @@ check_down_server() { # SETTINGS ROUTE FAILED_CHECK
   start_proxy "$1"
   write_table "$TABLE" "$2"
   run_bash proxy/outcomes 'start_reports; check_routes lb'
-  assert_equal "$(cut -d '"' -f 12,16 --output-delimiter=' ' <<<"$stdout")" "$3"
+  assert_equal "$3" "$(cut -d '"' -f 12,16 --output-delimiter=' ' <<<"$stdout")"
 }
 
 @test "a server that is down fails a check, unless that is by design" {
@@ -483,7 +483,7 @@ END
   deploy exclude 60 lb 10.0.0.9 ops1
   assert_status 1
   assert_output 'this host still holds 10.0.0.9; deploy lb-address first'
-  assert_equal "$(calls 'iptables *')" "$rules"
+  assert_equal "$rules" "$(calls 'iptables *')"
 
   rm "$STATE/data/lb/drained"
   on_docker 'exec lb-address keepalived-start check' 'cp "$HERD_ROOT/var/lib/herd/data/lb/drained" "$FAKE/released"'
@@ -491,5 +491,5 @@ END
   assert_status 0
   assert_file "$FAKE/released" ops1
   assert_called 'docker exec lb /bin/sh -c kill -s USR2 1'
-  assert_equal "$(calls 'iptables *')" "$rules"
+  assert_equal "$rules" "$(calls 'iptables *')"
 }

@@ -37,7 +37,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   touch "$FAKE/broken"
   deploy reboot --upgrade
   assert_status 1
-  assert_equal "$(calls 'apt-mark *hold *')" $'apt-mark unhold docker.io runc\napt-mark hold docker.io runc'
+  assert_equal $'apt-mark unhold docker.io runc\napt-mark hold docker.io runc' "$(calls 'apt-mark *hold *')"
   refute_called 'systemd-run *'
 
   rm "$FAKE/broken"
@@ -135,7 +135,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   for target in ../other link; do
     ln -sfn "$target" "$STATE/data/boot/current"
     deploy read_os boot
-    assert_equal "$status$stdout" 1
+    assert_equal 1 "$status$stdout"
   done
   ln -sfn files.1 "$STATE/data/boot/current"
   deploy read_os boot
@@ -164,7 +164,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   deploy reinstall
   assert_status 1
   assert_output 'the installer needs 400 MiB of memory' 'nothing was erased'
-  assert_equal "$(calls 'kexec *')" 'kexec --kexec-syscall-auto --unload'
+  assert_equal 'kexec --kexec-syscall-auto --unload' "$(calls 'kexec *')"
   assert_containers web:running:no:app:1 stranger:running:no:app:1
 
   restore_host fetched
@@ -174,8 +174,9 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   refute_called 'kexec * --unload'
   assert_called 'systemd-run * systemctl kexec'
   assert_containers stranger:running:no:app:1
-  assert_equal "$(tar --list --file "$FAKE/kept.tar" | grep -v '/$' | sort)" "$(printf '%s\n' \
-    etc/{keys/real,link,ssh/ssh_host_key} var/lib/herd/{jobs/once/result,owners/shop/{history,services/web}})"
+  assert_equal "$(printf '%s\n' \
+    etc/{keys/real,link,ssh/ssh_host_key} var/lib/herd/{jobs/once/result,owners/shop/{history,services/web}})" \
+    "$(tar --list --file "$FAKE/kept.tar" | grep -v '/$' | sort)"
 
   rm "$REBOOTING" # the installer has refused to run
   deploy rebooted '{}' --reinstalled

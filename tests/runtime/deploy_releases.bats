@@ -29,7 +29,7 @@ send_release() {
   send_release a
   deploy deliver $A web db
   refute_called gc
-  assert_equal "$(stat --format=%a "$STATE"/{releases,data})" $'750\n750'
+  assert_equal $'750\n750' "$(stat --format=%a "$STATE"/{releases,data})"
   send_release b
   stub df 'echo 74 26 1 99'
   deploy deliver $B web
@@ -62,12 +62,12 @@ check_update() { # SCRIPT_STATUS SECRET CALLS LINKED_RELEASE
   ln -sfn "$RELEASES/$A" "$RELEASES/services/web"
   deploy update $B web --wait=5
   assert_status "$1"
-  assert_equal "$stdout" '{"kind":"new"}'
+  assert_equal '{"kind":"new"}' "$stdout"
   local release expected=''
   for release in $3; do
     expected+="ran ${!release} core/web.sh --json --wait=5"$'\n'
   done
-  assert_equal "$(calls 'ran *')"$'\n' "$expected"
+  assert_equal "$expected" "$(calls 'ran *')"$'\n'
   assert_link "$RELEASES/services/web" "$RELEASES/${!4}"
 }
 
@@ -90,14 +90,14 @@ END
 
   deploy revert $B web
   assert_status 0
-  assert_equal "$(calls 'ran *')$stdout" "ran $A core/web.sh --json"
+  assert_equal "ran $A core/web.sh --json" "$(calls 'ran *')$stdout"
   assert_link "$RELEASES/services/web" "$RELEASES/$A"
 }
 
 check_operation() { # WORDS STATUS CALL
   eval "deploy $1"
   assert_status "$2"
-  assert_equal "$(calls 'ran *')" "$(eval "echo ${3-}")"
+  assert_equal "$(eval "echo ${3-}")" "$(calls 'ran *')"
 }
 
 @test "each operation runs its script from the right release" {
@@ -137,7 +137,7 @@ END
   write_file "$WORK/secrets/key" hunter2
   write_script $B tool.sh 'key=$(<"$HERD_SECRETS/key"); echo "{\"error\":\"$key\"}"; echo "$HERD_DRAINED $key" >&2'
   deploy run $B tool.sh
-  assert_equal "$output" $'{"error":"********"}\nyes ********'
+  assert_equal $'{"error":"********"}\nyes ********' "$output"
 }
 
 @test "the version of a database is compared as soon as its image is there" {
@@ -163,7 +163,7 @@ END
   cp -a "$GENERATED" "$RELEASES/$B"
   deploy pull $B web --image=app api --image=app db
   assert_status 2
-  assert_equal "$(calls 'docker pull *')" "$(printf 'docker pull --quiet registry.test/%s\n' app@sha256:1 db@sha256:2)"
+  assert_equal "$(printf 'docker pull --quiet registry.test/%s\n' app@sha256:1 db@sha256:2)" "$(calls 'docker pull *')"
   assert_report_has image registry.test/app@sha256:1 'not found'
   refute_output '"resource":"registry.test/db'
 }
@@ -172,13 +172,13 @@ END
   deploy load $B <<<'app:1 layers=L1'
   docker fake image base:1 'layers=M1 M2 M3'
   deploy count_layers M1 M2 N3
-  assert_equal "$stdout" 2
+  assert_equal 2 "$stdout"
   deploy count_layers L1 M2
-  assert_equal "$stdout" 1
+  assert_equal 1 "$stdout"
   deploy count_layers M2
-  assert_equal "$stdout" 0
+  assert_equal 0 "$stdout"
 
   write_file "$STATE/arrivals/fetch.1" 'arrival fetch.1' # a power failure has cut it off
   deploy count_layers M1 M2
-  assert_equal "$stdout" 0
+  assert_equal 0 "$stdout"
 }

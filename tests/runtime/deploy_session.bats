@@ -74,7 +74,7 @@ END
   deploy identify --take-over web
   assert_report_has host ops1 "\"action\":\"take over\",\"changes\":[\"$reason\"],\"record\":\"3 old\""
   deploy record web
-  assert_equal "$stdout" '3 old'
+  assert_equal '3 old' "$stdout"
   refute_file "$OWNER"
 
   deploy take_over web
@@ -88,7 +88,7 @@ check_lock() { # HOLDER IDENTITY IDLE_MINUTES ARGUMENTS STATUS NEW_HOLDER
   eval "deploy lock $4"
   assert_status "$5"
   read -r holder _ <"$LOCK"
-  assert_equal "$holder" "$6"
+  assert_equal "$6" "$holder"
 }
 
 @test "who gets the lock" {
@@ -185,11 +185,11 @@ END
   assert_status 0
   refute_file "$OWNER/commands/0000000000"
   assert_file "$OWNER/commands/0000000001" ''
-  assert_equal "$(stat --format=%a "$OWNER/commands/log")" 600
+  assert_equal 600 "$(stat --format=%a "$OWNER/commands/log")"
   deploy read_log
-  assert_equal "$stdout" "$(printf '%s\n' {2..2000} '{"new":1}')"
+  assert_equal "$(printf '%s\n' {2..2000} '{"new":1}')" "$stdout"
   deploy read_log "$digest"
-  assert_equal "$stdout" 'cluster shop'
+  assert_equal 'cluster shop' "$stdout"
   deploy read_log ../history
   assert_status 2
 
@@ -207,15 +207,15 @@ END
   chmod +x "$RELEASES/services/web/core/web.sh"
   run_script "$repository/compiler/runtime/deploy/run_deployed.sh" shop web ops1 --exec -- ls
   assert_status 7
-  assert_equal "$stdout" 'ops1 --exec -- ls'
+  assert_equal 'ops1 --exec -- ls' "$stdout"
 
   write_file "$OWNER/services/web"
   on_docker 'logs *' 'echo "$*"; exit'
   run_script "$repository/compiler/runtime/deploy/show_logs.sh" web 'shop ops1 shop::ID' --tail=5
-  assert_equal "$stdout" 'logs --timestamps --tail=5 web'
+  assert_equal 'logs --timestamps --tail=5 web' "$stdout"
   run_script "$repository/compiler/runtime/deploy/show_logs.sh" web 'shop ops1 shop::OTHER'
   assert_status 2
-  assert_equal "$output" 'web on this host belongs to another deployment: shop ops1 shop::ID'
+  assert_equal 'web on this host belongs to another deployment: shop ops1 shop::ID' "$output"
 }
 
 @test "the copies of secrets are reported as salted digests" {
@@ -225,7 +225,7 @@ END
   write_file "$STATE/agent/apps/api/secrets/key" value
   digest=$(sha256sum <<<saltvalue | cut -d ' ' -f 1)
   deploy digest_secrets salt service:web:key service:db:key agent:cattle:key app:api:key
-  assert_equal "$stdout" "service:web:key $digest"$'\n'"app:api:key $digest"
+  assert_equal "service:web:key $digest"$'\n'"app:api:key $digest" "$stdout"
 }
 
 @test "a session starts in a release that only retires hosts, which lacks the modules of jobs" {
@@ -235,6 +235,6 @@ END
     cp -r "$linked_runtime" "$GENERATED/runtime"
     rm "$GENERATED/runtime/$missing"
     run_script machines/deploy.sh --serve </dev/null
-    assert_equal "$status $output" '0 '
+    assert_equal '0 ' "$status $output"
   done
 }

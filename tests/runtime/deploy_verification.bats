@@ -24,7 +24,7 @@ fail_check() {
 
 @test "services start by depth, and then by name and number" {
   deploy order 'app db' web10 db web2
-  assert_equal "${stdout//$'\n'/ }" 'db web2 web10 app'
+  assert_equal 'db web2 web10 app' "${stdout//$'\n'/ }"
   deploy order 'a b' 'b a'
   assert_status 2
 }
@@ -40,7 +40,7 @@ fail_check() {
   fail_check queue stalled
   deploy verify_services 5 web
   assert_status 1
-  assert_equal "$stdout" "$(tail -n 1 "$FAKE/web.checks")"
+  assert_equal "$(tail -n 1 "$FAKE/web.checks")" "$stdout"
   deploy note_failures web # the run is repeated
   deploy verify_services 0 web
   assert_status 1

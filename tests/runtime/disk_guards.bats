@@ -42,7 +42,7 @@ check_mounts() { # PREPARATION VOLUME MOUNTS
   eval "write_volume $2"
   web
   assert_status 0
-  assert_equal "$(guards)" "${3-}"
+  assert_equal "${3-}" "$(guards)"
   web --dry-run
   assert_log keep
 }

@@ -17,15 +17,15 @@ load harness
       printf "[%s]" "${container[$id.$field]}"
     done
     learn_networks_of "$id"; is_on_network "$id" net'
-  assert_equal "$output" $'[v][x,y][][z][running][1048576][1\nstate dead][50% \\n+&][ 1][ 0 1][/a, b]'
-  assert_equal "$(calls | cut -d ' ' -f 2 | paste -sd ' ')" 'ps container'
+  assert_equal $'[v][x,y][][z][running][1048576][1\nstate dead][50% \\n+&][ 1][ 0 1][/a, b]' "$output"
+  assert_equal 'ps container' "$(calls | cut -d ' ' -f 2 | paste -sd ' ')"
 }
 
 check_answer() { # CONTAINER_CODE CODE STATUS_AND_OUTPUT
   clear_docker_rules
   on_docker '@(exec|run) *' "$1"
   run_bash docker/answers "$2"
-  assert_equal "$status $stdout" "$3"
+  assert_equal "$3" "$status $stdout"
 }
 
 @test "the output of a container is validated, and limited in size and time" {
@@ -46,7 +46,7 @@ END
     read -r _ _ _ _ own_group _ </proc/$$/stat
     trap : INT; [[ $(container_lines 60 ".*" exec web x) == "$own_group" ]] && echo reached
     trap "" INT; [[ $(container_lines 60 ".*" exec web x) == "$own_group" ]] || echo shielded'
-  assert_equal "${stdout//$'\n'/ }" 'reached shielded'
+  assert_equal 'reached shielded' "${stdout//$'\n'/ }"
 }
 
 @test "the table follows the changes" {
@@ -60,8 +60,8 @@ END
     remove_container b || remove_container --force b
     docker start c; reinspect_container "${container_named[c]}"; await_container_event "$id" 5
     echo "${container[$id.name]} ${container[$id.state]} ${#container_ids[@]} [${container_named[a]}]"'
-  assert_equal "$stdout" 'c running 1 []'
-  assert_equal "$(calls 'docker container inspect*' | wc -l)" 3
+  assert_equal 'c running 1 []' "$stdout"
+  assert_equal 3 "$(calls 'docker container inspect*' | wc -l)"
   assert_containers c:running:no:web:1
 }
 
@@ -94,8 +94,9 @@ END
     done
     is_updatable --cpus=1 && ! is_updatable --env=cpus && ! is_updatable cpus'
   assert_status 0
-  assert_equal "$output" \
-    "1610612736=1536m 2199023255552=2048g 1000=1000b 0=none 250000000=0.25 10000000000=10 0=none no=no always=always "
+  assert_equal \
+    "1610612736=1536m 2199023255552=2048g 1000=1000b 0=none 250000000=0.25 10000000000=10 0=none no=no always=always " \
+    "$output"
 }
 
 # write_bundle CONTENTS ID [SUFFIX]: the bundle contains the image CONTENTS, and claims to contain ID.
@@ -146,8 +147,8 @@ END
   XDG_CACHE_HOME=$HERD_ROOT/cache run_bash docker/images '
     find_local_image web:1 sha256:other || find_local_image web:1 "sha256:$1"
     echo "$REPLY"; tag_image "$REPLY" web:1; forget_image web:1; image_id_of web:1; echo "$REPLY"' "$digest"
-  assert_equal "$output" $'sha256:manifest\nsha256:manifest'
-  assert_equal "$(calls 'docker save *')" 'docker save sha256:manifest'
+  assert_equal $'sha256:manifest\nsha256:manifest' "$output"
+  assert_equal 'docker save sha256:manifest' "$(calls 'docker save *')"
 }
 
 @test "the containerd store verifies a pulled image by the digest of its configuration" {
@@ -170,7 +171,7 @@ END
     show() { cat "$DOCKER_CONFIG/config.json" >&2; echo "$DOCKER_CONFIG"; return 5; }
     with_login r.example show'
   assert_status 5
-  assert_equal "$stderr" '{"auths":{"r.example":{"auth":"bWU6c2VjcmV0"}}}'
+  assert_equal '{"auths":{"r.example":{"auth":"bWU6c2VjcmV0"}}}' "$stderr"
   refute_file "$stdout"
 }
 
@@ -178,7 +179,7 @@ check_exec_check() { # RESPONSE EXPECTED
   clear_docker_rules
   on_docker 'system dial-stdio' "IFS= read -r -d '{' head; printf %s \"\$head\" >\$FAKE/head; printf '$1'; exit"
   run_bash docker/exec_check 'copy_with_exec_check template web "[\"CMD\",\"/check\"]"'
-  assert_equal "$status ${output:0:12}" "$2"
+  assert_equal "$2" "$status ${output:0:12}"
   [[ $(<"$FAKE/head") == 'POST /containers/create?name=web HTTP/1.0'* ]]
 }
 

@@ -49,8 +49,8 @@ setup() {
   assert_output 'traffic is not encrypted until'
   assert_file "$files/shop.stage" listening
   assert_file "$files/shop.routes" ''
-  assert_equal "$(stat --format=%a "$files/private.key")" 600
-  assert_equal "$(grep -c DROP "$rules")" 0
+  assert_equal 600 "$(stat --format=%a "$files/private.key")"
+  assert_equal 0 "$(grep -c DROP "$rules")"
 }
 
 @test "cleartext is dropped only after all handshakes" {
@@ -72,7 +72,7 @@ setup() {
   assert_called 'conntrack --create * --dst 10.0.0.2 --sport 1 --dport 80 --src-nat 10.0.0.1:2 *'
   refute_called 'conntrack *10.9.9.9*'
   grep -qx 'route 10.0.0.2/31' "$files/shop.routes"
-  assert_equal "$(grep -c DROP "$rules")" 0
+  assert_equal 0 "$(grep -c DROP "$rules")"
   operate drop_cleartext
   grep -qF -- '-s 10.0.0.2/31 ! -i wg-herd -j HERD-ENC-FROM' "$rules"
 
@@ -211,7 +211,7 @@ END
 check_translation() { # HOLDERS TARGETS
   write_settings "virtual_addresses+=('10.0.0.50 $1')"
   prepare
-  assert_equal "$(grep -oE 'to-destination .*' "$rules" | cut -d ' ' -f 2 | sort | xargs)" "$2"
+  assert_equal "$2" "$(grep -oE 'to-destination .*' "$rules" | cut -d ' ' -f 2 | sort | xargs)"
 }
 
 @test "a virtual address leads to the local proxy, or else to all others" {

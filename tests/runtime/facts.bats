@@ -29,8 +29,8 @@ in_session() {
   in_session :
   assert_status 0
   assert_containers web:running:always:web:2
-  assert_equal "$(calls '@(docker|ip|iptables) *' | cut -d ' ' -f 2 | xargs)" \
-    'image ps volume create update stop rename rename update start container logs rm'
+  assert_equal 'image ps volume create update stop rename rename update start container logs rm' \
+    "$(calls '@(docker|ip|iptables) *' | cut -d ' ' -f 2 | xargs)"
 }
 
 check_change() { # CHANGE STATUS MESSAGE
@@ -83,5 +83,5 @@ END
       (docker_setting DockerRootDir && docker_setting LiveRestoreEnabled)
     done
     rm "$dockerd_pid_file"'
-  assert_equal "$(calls 'docker info *Root*' | wc -l) $(calls 'docker info *Live*' | wc -l)" '2 3'
+  assert_equal '2 3' "$(calls 'docker info *Root*' | wc -l) $(calls 'docker info *Live*' | wc -l)"
 }

@@ -43,7 +43,7 @@ check_group() { # PREPARATION OPTIONS STATUS OUTPUT [CONTAINERS]
   # shellcheck disable=SC2053 # it is a pattern
   [[ ${output//$'\n'/;} == $4 ]] || fail "expected: $4"
   if [[ -n ${5-} ]]; then
-    assert_equal "$(docker ps --all --format '{{.Names}}' | paste -sd ' ')" "$5"
+    assert_equal "$5" "$(docker ps --all --format '{{.Names}}' | paste -sd ' ')"
   fi
 }
 
@@ -69,7 +69,7 @@ END
   write_file "$state/releases/shop/services/web/core/web.sh" '#!/bin/sh' 'echo earlier'
   chmod +x "$state/releases/shop/services/web/core/web.sh"
   GENERATED=$state/releases/shop/0123 run_script core/ops-up.sh
-  assert_equal "$output" $'ops1 new: skipped, because its first deployment has not finished\nearlier'
+  assert_equal $'ops1 new: skipped, because its first deployment has not finished\nearlier' "$output"
 }
 
 # gated NAME: starts a container whose gate objects, and prints its last flags and its image.
@@ -105,8 +105,9 @@ END
   run_script core/ops-up.sh --prune
   assert_status 0
   refute_called 'docker rm *--volumes*'
-  assert_equal "$(cd "$state" && echo jobs/old/* secrets/* owners/shop/*/*)" \
-    'jobs/old/succeeded secrets/* owners/shop/services/agent: owners/shop/services/web owners/shop/volumes/old'
+  assert_equal \
+    'jobs/old/succeeded secrets/* owners/shop/services/agent: owners/shop/services/web owners/shop/volumes/old' \
+    "$(cd "$state" && echo jobs/old/* secrets/* owners/shop/*/*)"
 }
 
 @test "a retired host keeps only the data, and what belongs to others" {
@@ -139,10 +140,9 @@ END
   assert_containers stranger:running:no:app:1
   assert_called 'systemctl disable --quiet --now nomad.service'
   assert_file "$HERD_ROOT/etc/hosts" $'127.0.0.1 localhost\n# herd begin shop-qa\n# herd end shop-qa'
-  assert_equal "$(cd "$state" && echo agent* releases/* data/*/* owners/shop/*/*)" \
-    'agent* releases/shop-qa data/edge/other owners/shop/volumes/edge'
-  assert_equal "$(echo "$units"/herd-* "$rules"/*.rules)" \
-    "$units/herd-shop-qa-ops.service $rules/shop-qa.agent.rules"
+  assert_equal 'agent* releases/shop-qa data/edge/other owners/shop/volumes/edge' \
+    "$(cd "$state" && echo agent* releases/* data/*/* owners/shop/*/*)"
+  assert_equal "$units/herd-shop-qa-ops.service $rules/shop-qa.agent.rules" "$(echo "$units"/herd-* "$rules"/*.rules)"
 }
 
 @test "a retired host keeps no adopted container, and only the holds that someone else needs" {
@@ -163,7 +163,7 @@ END
 
   write_file "$HERD_ROOT/etc/hosts" '# herd begin shop' '# herd end shop'
   run_script core/retire.sh
-  assert_equal "$(calls 'apt-mark unhold *')" 'apt-mark unhold docker.io'
+  assert_equal 'apt-mark unhold docker.io' "$(calls 'apt-mark unhold *')"
 }
 
 @test "a service in after_start is judged when another one needs its health, or at the end" {
@@ -175,7 +175,7 @@ END
   echo 'comes_after[two]=one comes_after_start[two]=one comes_after[three]=two' >>"$GENERATED/core/ops-up.d/two.conf"
   run_script core/ops-up.sh
   assert_status 0
-  assert_equal "${stdout//$'\n'/;}" 'one --trial=brief;web;two --trial=start;two --trial=judge;three;one --trial=judge'
+  assert_equal 'one --trial=brief;web;two --trial=start;two --trial=judge;three;one --trial=judge' "${stdout//$'\n'/;}"
 }
 
 @test "a retry at boot runs only the scripts that could not run" {
@@ -185,9 +185,9 @@ END
   assert_status 2
   write_member db ops1 0
   HERD_BOOT=yes run_script core/ops-up.sh
-  assert_equal "$stdout" db
+  assert_equal db "$stdout"
   HERD_BOOT=yes run_script core/ops-up.sh
-  assert_equal "$stdout" $'db\nweb'
+  assert_equal $'db\nweb' "$stdout"
 }
 
 # --- The watcher ---
@@ -230,19 +230,19 @@ watch() {
 
   fail_docker 'stop web'
   shut_down
-  assert_equal "$(calls 'docker stop *')" "$(printf 'docker stop %s\n' old db web sweep)"
+  assert_equal "$(printf 'docker stop %s\n' old db web sweep)" "$(calls 'docker stop *')"
   assert_file "$state/jobs/sweep/interrupted" "$(docker fake get sweep id)"
 
   fail_docker "start $(docker fake get db id)"
   watch
-  assert_equal "$started" 'db old'
+  assert_equal 'db old' "$started"
   clear_docker_rules
   watch
-  assert_equal "$started" db
+  assert_equal db "$started"
   assert_file "$HERD_ROOT/run/systemd/system/watcher.service.d/disks.conf" $'[Unit]\nAfter=mnt-db.mount'
   docker stop db
   watch
-  assert_equal "$started" ''
+  assert_equal '' "$started"
 }
 
 check_watcher() { # PREPARATION STARTED
@@ -250,7 +250,7 @@ check_watcher() { # PREPARATION STARTED
   docker fake set db state=exited has_start_error=yes
   eval "$1"
   watch
-  assert_equal "$started" "${2-}"
+  assert_equal "${2-}" "$started"
 }
 
 check_delay() { # FILE_SYSTEM CHANGES PAUSES
@@ -259,7 +259,7 @@ check_delay() { # FILE_SYSTEM CHANGES PAUSES
   stub systemd-escape 'echo mnt-db.mount'
   stub sleep "((++pauses > $2)) || echo \"\$pauses 1 0:1 / /mnt rw - $1 none rw\" >>\"\$HERD_ROOT/proc/self/mountinfo\""
   run_bash group/watcher 'pauses=0; load_project; set_host ops1; require_ownership; watch_mounts watcher.service'
-  assert_equal "$(calls 'sleep *' | wc -l)" "$3"
+  assert_equal "$3" "$(calls 'sleep *' | wc -l)"
 }
 
 @test "the watcher handles a new disk at once, and a series of new containers afterwards" {

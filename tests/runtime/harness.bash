@@ -222,7 +222,7 @@ assert_status() { [[ $status == "$1" ]] || fail "expected status $1"; }
 # assert_file PATH TEXT: ignores final newlines.
 assert_file() {
   [[ -f $1 ]] || fail "missing file: $1" || return
-  assert_equal "$(<"$1")" "$2"
+  assert_equal "$2" "$(<"$1")"
 }
 
 # refute_file PATH
@@ -246,4 +246,4 @@ assert_called() { [[ -n $(calls "$1") ]] || fail "expected a call: $1"$'\n'"$(ca
 refute_called() { [[ -z $(calls "$1") ]] || fail "unexpected call: $(calls "$1")"; }
 
 # assert_containers [NAME:STATE:RESTART_POLICY:IMAGE...]: these are all containers, the oldest first.
-assert_containers() { assert_equal "$(docker fake summary)" "$*"; }
+assert_containers() { assert_equal "$*" "$(docker fake summary)"; }

@@ -29,7 +29,7 @@ check_listed() { # PATH VERDICT
   write_file "$GENERATED/write.sh" 'real sleep 0.02 # the clock of the file system ticks slowly' \
     'install -D /dev/null "$HERD_ROOT$1"'
   run_script write.sh "$1" 2>/dev/null || verdict=unlisted
-  assert_equal "$status $verdict" "0 $2"
+  assert_equal "0 $2" "$status $verdict"
   rm "$HERD_ROOT$1"
 }
 

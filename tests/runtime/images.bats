@@ -44,7 +44,7 @@ assert_built() {
   local text
   text=$(<"$built")
   write_built "$@"
-  assert_equal "$text" "$(<"$built")"
+  assert_equal "$(<"$built")" "$text"
 }
 
 id_of() { docker image inspect --format '{{.Id}}' "$1"; }
@@ -59,20 +59,20 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   declare_image base 'image_flags=(--network=none)'
   run_script images/build.sh --json --network host
   assert_status 0
-  assert_equal "${stdout//'"kind":"build","resource":'/}" '{"base","action":"build"}
+  assert_equal '{"base","action":"build"}
 {"base","bytes":"1000","action":"done"}
 {"app","action":"build"}
-{"app","bytes":"1000","action":"done"}'
+{"app","bytes":"1000","action":"done"}' "${stdout//'"kind":"build","resource":'/}"
   assert_output 'run `herdc lock --built`'
   assert_called "docker build --network=none --label org.herdc.built-for=shop --tag reg/base:$tag --iidfile *"
   assert_called "docker build * --tag reg/app:$tag --no-cache --network=host --iidfile *"
-  assert_equal "$(docker_commands)" \
-    'version version info inspect version build inspect inspect inspect build inspect inspect '
+  assert_equal 'version version info inspect version build inspect inspect inspect build inspect inspect ' \
+    "$(docker_commands)"
   assert_built "base=$(id_of "reg/base:$tag")" "app=$(id_of "reg/app:$tag")"
 
   run_script images/build.sh
-  assert_equal "$output" "base: already built (reg/base:$tag)"$'\n'"app: already built (reg/app:$tag)"
-  assert_equal "$(docker_commands)" 'version version info inspect '
+  assert_equal "base: already built (reg/base:$tag)"$'\n'"app: already built (reg/app:$tag)" "$output"
+  assert_equal 'version version info inspect ' "$(docker_commands)"
 }
 
 @test "a failed build keeps the earlier ones, and built.json loses the images that are gone" {
@@ -99,7 +99,7 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   local id checksum
   id=$(id_of "reg/app:$tag")
   checksum=$(cd "$checkout/src" && sha256sum --zero ./main.c | sha256sum)
-  assert_equal "$(calls 'docker push *')" "docker push reg/app:$tag-${id:7:12}"
+  assert_equal "docker push reg/app:$tag-${id:7:12}" "$(calls 'docker push *')"
   [[ $(<"$built") == *"\"context\": \"sha256:${checksum%% *}\","*"\"digest\": \"$digest\","*"\"id\": \"$id\""* ]]
   cd "$GENERATED/images/bundle"
   sha256sum --check --quiet app.tar.sha256
@@ -150,7 +150,7 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   run_script images/build.sh
   assert_status 0
   assert_output "reg/os@$digest: pull" 'other: skip: it is for amd64, and this engine is arm64'
-  assert_equal "$(id_of "reg/app:$tag-arm64")" "$id_a"
+  assert_equal "$id_a" "$(id_of "reg/app:$tag-arm64")"
   assert_built "app@arm64=$id_a"
 }
 
@@ -184,7 +184,7 @@ END
   write_built "app=$id_b"
   run_script images/build.sh --outdated
   assert_status 0
-  assert_equal "$output" ''
+  assert_equal '' "$output"
   assert_built
 }
 
@@ -194,12 +194,12 @@ END
   docker fake image "reg/app:$tag" "id=$id_a"
   run_script images/build.sh --outdated --push
   assert_status 0
-  assert_equal "$(calls 'docker push *')" "docker push reg/app:$tag"
+  assert_equal "docker push reg/app:$tag" "$(calls 'docker push *')"
 
   run_script images/build.sh --outdated --bundle=app
   assert_output 'app: save to'
   run_script images/build.sh --outdated --bundle=app
-  assert_equal "$output" ''
+  assert_equal '' "$output"
 }
 
 @test "no build starts unless all build secrets have a file" {
@@ -306,7 +306,7 @@ check_cache() { # BEFORE AFTER PRUNED_ID
   rm -f "$built"
   run_script images/build.sh
   assert_status 0
-  assert_equal "$(calls 'docker builder *')" "${3:+docker builder prune --all --force --filter id=^(00000000000$3)\$}"
+  assert_equal "${3:+docker builder prune --all --force --filter id=^(00000000000$3)\$}" "$(calls 'docker builder *')"
 }
 
 @test "a server loses the records of its third last build, unless another build has used them or is running" {
@@ -336,7 +336,7 @@ END
   run_script images/build.sh
   assert_status 0
   assert_called 'docker image rm --no-prune 00000000000a'
-  assert_equal "$(grep ^record "$FAKE/ledger" | sort | xargs)" 'record.00000000000a 0 record.00000000000b 0'
+  assert_equal 'record.00000000000a 0 record.00000000000b 0' "$(grep ^record "$FAKE/ledger" | sort | xargs)"
 }
 
 # --- Contexts ---
@@ -344,7 +344,7 @@ END
 check_context() { # IGNORE_RULES PATHS
   run_bash images/context_files "cd $checkout; context=. ignore_rules=($1); list_context"'
     printf "%s\n" "${context_paths[@]#./}" "${context_records[@]}" | sort | paste -sd ,'
-  assert_equal "$stdout" "$2"
+  assert_equal "$2" "$stdout"
 }
 
 @test "the ignore rules select the files, and herdc's and Git's files are never part of a context" {
@@ -377,15 +377,15 @@ END
 
   run_script_as 0 images/gc.sh
   assert_status 1 # a removal has failed
-  assert_equal "$stdout" "reg/app@$digest: keep (in the current configuration)
+  assert_equal "reg/app@$digest: keep (in the current configuration)
 reg/app:$tag: keep (in the current configuration)
 running: keep (used by a container)
 three: keep (needed for a rollback)
 four: remove
 unknown: remove
-reg/app:$tag-0123456789ab: remove"
+reg/app:$tag-0123456789ab: remove" "$stdout"
   assert_called "docker image rm four unknown reg/app:$tag-0123456789ab"
-  assert_equal "$(docker_commands)" 'ls ps container rm '
+  assert_equal 'ls ps container rm ' "$(docker_commands)"
 
   write_file "$state/owners/test/history" 'test ops1 shop:test:ID'
   write_file "$state/owners/test/services/db"

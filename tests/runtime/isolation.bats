@@ -65,10 +65,10 @@ setup() { restore_host isolated; }
 @test "the host grants new access at once, and the service gives up the previous one after its update" {
   allow_web node:9100
   prepare yes
-  assert_equal "$(open_ports)" '5432 9100'
+  assert_equal '5432 9100' "$(open_ports)"
   web
   assert_log 'update in place' 'isolation: rules missing or changed -> loaded' healthy
-  assert_equal "$(open_ports)" 9100
+  assert_equal 9100 "$(open_ports)"
 }
 
 @test "several networks need Docker 25, and an external one gets no MAC address" {
@@ -105,29 +105,29 @@ setup() { restore_host isolated; }
   prepare yes
   assert_output 'manual step: pass --addresses=HOST=ADDRESS,... for ops2 ops3,'
   prepare yes ops1=10.1.0.1 ops2=10.0.0.2,10.1.0.2,2001:db8::2 ops3=10.1.0.3
-  assert_equal "$(refused_addresses)" '10.1.0.2 10.1.0.3 2001:db8::2'
+  assert_equal '10.1.0.2 10.1.0.3 2001:db8::2' "$(refused_addresses)"
   prepare yes
-  assert_equal "$output" ''
+  assert_equal '' "$output"
   prepare yes ops2=10.0.0.2
-  assert_equal "$(refused_addresses)" 10.1.0.3
+  assert_equal 10.1.0.3 "$(refused_addresses)"
   echo 'hosts_of ops ops1 ops2 at 10.0.0.1 10.0.0.2' >"$GENERATED/hosts.conf"
   prepare yes
-  assert_equal "$(refused_addresses)" ''
+  assert_equal '' "$(refused_addresses)"
 }
 
 @test "a host can report only single unicast addresses, and only a limited number" {
   local -a invalid=(0.0.0.0/0 10.1.0.0/16 '10.1.0.2 -j ACCEPT' '*' '$(false)' cafe 010.1.0.2 10.1.0.256 10.1.2 127.0.0.1
     169.254.169.254 224.0.0.1 :: fe80::1 2001::1::2 2001:1:2 2001:::1 2001:1:2:3:4:5:6:7:8 2001:1:2:3::4:5:6:7)
   prepare yes "ops2=$(printf %s, "${invalid[@]}")10.1.0.9,fd00:1:2:3:4:5:6:7"
-  assert_equal "$(refused_addresses)" '10.1.0.9 fd00:1:2:3:4:5:6:7'
+  assert_equal '10.1.0.9 fd00:1:2:3:4:5:6:7' "$(refused_addresses)"
   prepare yes "ops2=$(printf 'fd00::%s,' {1..300})"
   assert_output 'examine ops2, which reports more than 256 addresses'
-  assert_equal "$(refused_addresses | wc -w)" 256
+  assert_equal 256 "$(refused_addresses | wc -w)"
 }
 
 @test "a reference to a host does not open an address that another one reports too" {
   prepare yes ops2=10.1.0.2,10.1.0.3 ops3=10.1.0.3,10.1.0.4
-  assert_equal "$(opened_addresses)" 10.1.0.2
+  assert_equal 10.1.0.2 "$(opened_addresses)"
 }
 
 @test "the name servers of the host and of Docker need no reference" {
@@ -136,7 +136,7 @@ setup() { restore_host isolated; }
   write_file "$HERD_ROOT/etc/docker/daemon.json" '{ "dns": [' '"9.9.9.9", "fd00::53" ], "dns-search": ["a"] }'
   prepare yes
   servers=$(sed -n 's/.*mangle.* udp .*--ctorigdst \([^ ]*\) .*/\1/p' "$rules/shop.isolation.host.rules" | xargs)
-  assert_equal "$servers" '169.254.0.0/16 10.0.0.2 9.9.9.9 fd00::53'
+  assert_equal '169.254.0.0/16 10.0.0.2 9.9.9.9 fd00::53' "$servers"
 }
 
 @test "a service cannot have the MAC addresses of another one on its host" {

@@ -86,7 +86,7 @@ check_restore() { # FIRST_SUCCESS LAST_SUCCESS [RUNS]
   assert_status 0
   grep -q '^other ' "$files/succeeded"
   job
-  assert_equal "$(calls 'docker start *')" "${3:+docker start once}"
+  assert_equal "${3:+docker start once}" "$(calls 'docker start *')"
   assert_output "${3:+the data is older than the last run}"
 }
 

@@ -34,7 +34,7 @@ check_key() { # SETTINGS WORDS KEY
   run_bash job/definition "load_project; set_host ops1; service=migrate image_id=sha256:1; require_ownership; $1
     definition() { run_command=(docker run --detach --name=migrate --pull=never --restart=no $2); }
     load_definition; list_inputs; describe_job; echo \$job_key"
-  assert_equal "$output" "$3"
+  assert_equal "$3" "$output"
 }
 
 @test "the key of a definition never changes, because every job would run again" {
@@ -52,7 +52,7 @@ check_redeployment() { # WORDS OPTIONS STARTS MESSAGE
   # shellcheck disable=SC2086 # the options are split on purpose
   job $2
   assert_status 0
-  assert_equal "$(calls 'docker start *')" "${3:+docker start migrate}"
+  assert_equal "${3:+docker start migrate}" "$(calls 'docker start *')"
   assert_output "$4"
 }
 
@@ -164,7 +164,7 @@ END
   grep -qx "ExecStart=$state/releases/shop/services/migrate/core/migrate.sh --run" "$units"/*.service
   install -D /dev/null "$state/releases/shop/services/migrate/core/migrate.sh"
   job --status
-  assert_equal "$status $output" '1 ops1 migrate: overdue; next run 2999-01-01 00:00:00 UTC'
+  assert_equal '1 ops1 migrate: overdue; next run 2999-01-01 00:00:00 UTC' "$status $output"
 
   write_job manual app:1
   job

@@ -9,7 +9,7 @@ logs=$HERD_ROOT/var/lib/herd/logs
 name_logs() { on_docker 'logs --timestamps *' 'id=${*: -1}; echo "${db[$id.name]}=${db[$id.reference]}"; exit'; }
 
 # assert_kept LOG...: the kept logs of `web`, the oldest first.
-assert_kept() { assert_equal "$(cat "$logs"/shop/web/* | paste -s -d ' ')" "$*"; }
+assert_kept() { assert_equal "$*" "$(cat "$logs"/shop/web/* | paste -s -d ' ')"; }
 
 previous() { run_script "$repository/compiler/runtime/deploy/show_logs.sh" web 'shop ops1 shop::ID' "$@"; }
 
@@ -30,7 +30,7 @@ check_path() { # PREPARATION WORDS OPTIONS LOG
   # shellcheck disable=SC2086
   web $3
   assert_kept "$4"
-  assert_equal "$(calls 'docker @(start|logs --timestamps) *' | tail -n 1 | cut -d ' ' -f 2)" logs
+  assert_equal logs "$(calls 'docker @(start|logs --timestamps) *' | tail -n 1 | cut -d ' ' -f 2)"
 }
 
 # Leaves the state of a run that was killed just before it could start the new container.
@@ -72,12 +72,12 @@ END
   assert_kept web.failed=checked:1 web.surge=web:2 web.prev=web:1
 
   previous --previous=1
-  assert_equal "$output" web.prev=web:1
+  assert_equal web.prev=web:1 "$output"
   previous --previous=3
-  assert_equal "$output" web.failed=checked:1
+  assert_equal web.failed=checked:1 "$output"
   previous --previous=4
   assert_status 3
-  assert_equal "$output" 'the oldest kept log of web is --previous=3'
+  assert_equal 'the oldest kept log of web is --previous=3' "$output"
 }
 
 check_failure() { # FAULT MESSAGE
@@ -109,5 +109,5 @@ END
   name_logs
   deploy '--restart=always web:2'
   assert_kept {1..9} web.prev=web:1
-  assert_equal "$(cd "$logs/shop" && echo *)" 'quiet recent web'
+  assert_equal 'quiet recent web' "$(cd "$logs/shop" && echo *)"
 }

@@ -13,7 +13,7 @@ deployed() {
   write_file "$FAKE/scheduler/$1.health" "$2"
 }
 
-assert_changes() { assert_equal "$(calls 'scheduler *' | cut -d ' ' -f 2- | paste -s -d ,)" "$1"; }
+assert_changes() { assert_equal "$1" "$(calls 'scheduler *' | cut -d ' ' -f 2- | paste -s -d ,)"; }
 
 check_usage() { # OPTIONS STATUS TEXT
   # shellcheck disable=SC2086
@@ -180,7 +180,7 @@ check_http() { # RESPONSES CODE STATUS TEXT LAST_URL
   with_curl "$1" "$2"
   assert_status "$3"
   assert_output "$4"
-  assert_equal "$(calls 'curl *' | sed -n '$s/.* //p')" "$5"
+  assert_equal "$5" "$(calls 'curl *' | sed -n '$s/.* //p')"
 }
 
 @test "requests survive an election, unless they must not be repeated" {

@@ -109,7 +109,7 @@ setup() {
   run_bash host/takeover 'load_project; set_host ops1; take_over_host web'
   assert_status 0
   assert_files "$(print_all shop-qa web-qa && print_all store web)"
-  assert_equal "$(readlink releases/store/former/web)" "$state/releases/store/0123"
+  assert_equal "$state/releases/store/0123" "$(readlink releases/store/former/web)"
   assert_file layout 1
 }
 
@@ -140,5 +140,5 @@ END
 
 @test "a copy of the records replaces only their paths" {
   HERD_OWNERS=/copy run_bash common/project 'load_project; echo "${path_of[record]}" "${path_of[tree]}"'
-  assert_equal "$output" "/copy/shop/record $state/tree/shop"
+  assert_equal "/copy/shop/record $state/tree/shop" "$output"
 }

@@ -14,7 +14,7 @@ write_web() {
 }
 
 # assert_names LINE...: the container resolves exactly these names, apart from those of its host.
-assert_names() { assert_equal "$(sed '1d; /^# The rest/,$d' "$mounted" | sort | paste -sd ,)" "$(IFS=, && echo "$*")"; }
+assert_names() { assert_equal "$(IFS=, && echo "$*")" "$(sed '1d; /^# The rest/,$d' "$mounted" | sort | paste -sd ,)"; }
 
 setup_file() {
   new_locked_host
@@ -56,7 +56,7 @@ setup() { restore_host deployed; }
 @test "the script of another release, or of one that is deployed again, has the last word" {
   deploy follow_move 'web db:10.0.0.3'
   run_bash host/moved_names 'read_moved_names found web "$1"; echo "${#found[@]}"' "$RELEASES"
-  assert_equal "$stdout" 0
+  assert_equal 0 "$stdout"
 
   ln -s "$GENERATED" "$RELEASES/R"
   deploy update R web

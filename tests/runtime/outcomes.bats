@@ -117,7 +117,7 @@ check_certificate() { # LIFETIME_DAYS AGE_DAYS MESSAGE
   HAPROXY_CONFIG_DIRECTORY=$FAKE HAPROXY_SECRETS=$FAKE run_bash '' 'bash "$@"' \
     "$repository/stdlib/haproxy/certificates.sh" report
   assert_status 0
-  assert_equal "${stdout%% on *}" "$3"
+  assert_equal "$3" "${stdout%% on *}"
 }
 
 @test "a certificate is about to expire" {

@@ -36,7 +36,7 @@ check_conflict() { # PREPARATION CLAIMABLE CONFLICT
   : >"$FAKE/docker.state"
   eval "$1"
   as_shop 'find_conflict web agent:pool; echo "${claimable:-no}: ${conflict:-none}"'
-  assert_equal "${output%%:*}" "$2"
+  assert_equal "$2" "${output%%:*}"
   assert_output "$3"
 }
 
@@ -65,7 +65,7 @@ END
   assert_status 0
   assert_file "$owners/shop/history" 'shop ops1 shop::ID'
   as_shop 'require_ownership web; claim web'
-  assert_equal "$status $(calls)" '0 '
+  assert_equal '0 ' "$status $(calls)"
 
   owner blog ops1 blog::B db
   as_shop 'claim db'
@@ -82,7 +82,7 @@ check_container_owner() { # LABEL RECORD ENTRY EXPECTED
   owner blog ops1 blog::B
   write_file "$owners/$2" "${3/ID/$id}"
   as_shop 'require_inventory; reuse_inventory; inspect_deployment; echo "${owner_of[$1]--} ${service_of[$1]--}"' "$id"
-  assert_equal "$output" "$4"
+  assert_equal "$4" "$output"
 }
 
 @test "the records decide who owns a container" {
@@ -100,7 +100,7 @@ END
 @test "containers of schedulers are recognized by their names" {
   run_bash host/inventory 'for name in mesos-1 web-0123abcd-0000-1111-2222-0123456789ab web-mesos-1; do
     add_container x "$name" running; is_scheduled x && printf y || printf n; done'
-  assert_equal "$output" yyn
+  assert_equal yyn "$output"
 }
 
 @test "a take-over moves everything that has the old name, and can be repeated" {
@@ -120,9 +120,9 @@ END
   as_shop 'append_owner() { exit 9; }; take_over_host web'
   assert_status 9
   as_shop 'take_over_host web; take_over_host web; require_ownership web; echo "$first_name"'
-  assert_equal "$status $output" '0 old'
+  assert_equal '0 old' "$status $output"
   assert_file "$owners/shop/history" $'old ops1 old::ID\nshop ops1 shop::ID'
-  assert_equal "$(readlink "$state"/{tree/shop,releases/shop/services/web} | uniq)" "$state/releases/shop/0123"
+  assert_equal "$state/releases/shop/0123" "$(readlink "$state"/{tree/shop,releases/shop/services/web} | uniq)"
   assert_file "$HERD_ROOT/run/herd/shop.drained" web/1
   assert_file "$HERD_ROOT/etc/hosts" $'# herd begin shop\n10.0.0.1 ops1\n# herd end shop'
   assert_file "$HERD_ROOT/etc/herd/firewall/web.rules" $'@shop -p tcp\n@old-qa -p udp'
@@ -174,6 +174,6 @@ END
   cp -a "$GENERATED" "$state/releases/shop/0123"
   GENERATED=$state/releases/shop/0123 as_shop 'require_ownership web; claim web; reuse_inventory
     echo "$deployment $first_name ${service_of[*]}"'
-  assert_equal "$output" 'shop old web'
+  assert_equal 'shop old web' "$output"
   refute_file "$owners/old"
 }

@@ -40,7 +40,7 @@ barrier="sync --file-system -- $state $HERD_ROOT/etc $GENERATED $docker_root"
   HERD_SECRETS=$FAKE/secrets deploy '--restart=always web:2' "$secret"
   assert_order "sync -- *$state/secrets/web.next/key" 'docker create' "$barrier" 'docker stop web' \
     "sync -- *$state/secrets/web.aside/key" 'docker start web' 'docker rm web.prev' "$barrier"
-  assert_equal "$(calls 'sync --file-system *' | wc -l)" 2
+  assert_equal 2 "$(calls 'sync --file-system *' | wc -l)"
 }
 
 @test "a barrier that fails is a failure" {
@@ -56,7 +56,7 @@ barrier="sync --file-system -- $state $HERD_ROOT/etc $GENERATED $docker_root"
   mkdir "$FAKE/many"
   touch "$FAKE"/many/{1..100}
   run_bash common/flush 'flush_trees "$FAKE/many"'
-  assert_equal "$(calls)" "sync --file-system -- $FAKE/many"
+  assert_equal "sync --file-system -- $FAKE/many" "$(calls)"
 
   docker run --detach --name=done "--mount=type=bind,source=$FAKE/many,target=/data" web:1
   run_bash docker/flush 'list_containers; id=${container_named[done]}; inspect_containers "$id"; flush_mounts "$id"'
@@ -115,7 +115,7 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
   run_bash docker/fetch 'fetch_image r/new:1 sha256:new sha256:1 amd64; echo "$REPLY"'
   assert_output sha256:new
   assert_order "sync -- $state/arrivals" 'docker pull' "$barrier" "sync -- $state/arrivals"
-  assert_equal "$(ls "$state/arrivals")" ''
+  assert_equal '' "$(ls "$state/arrivals")"
 }
 
 @test "after a power failure, a new image is missing, and is then removed with the new layers" {
@@ -130,7 +130,7 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
   docker run --detach --name=user used:1
 
   run_bash docker/images 'find_local_image web:2; find_local_image new:1 || echo missing'
-  assert_equal "$status $output" '0 missing'
+  assert_equal '0 missing' "$status $output"
   refute_called '@(sync|docker image rm) *'
 
   on_docker load 'tar -xO config.json >>"$FAKE/loaded"; exit'
@@ -138,9 +138,9 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
   web
   assert_status 0
   assert_order 'docker builder prune' 'docker image rm --force sha256:new' 'docker load' "$barrier"
-  assert_equal "$(calls 'docker image rm --force *' | wc -l)" 1
+  assert_equal 1 "$(calls 'docker image rm --force *' | wc -l)"
   assert_file "$FAKE/loaded" '{"os":"linux","rootfs":{"type":"layers","diff_ids":["sha256:a","sha256:b"]}}'
-  assert_equal "$(ls "$state/arrivals")" ''
+  assert_equal '' "$(ls "$state/arrivals")"
 }
 
 @test "an image that cannot be removed stays missing" {
@@ -168,7 +168,7 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
   run_bash docker/receive settle_arrivals
   assert_called "$barrier"
   has_image new:1
-  assert_equal "$(ls "$state/arrivals")" ''
+  assert_equal '' "$(ls "$state/arrivals")"
 }
 
 @test "a build from another machine lasts until it ends, and no container is created from its unflushed images" {
@@ -176,8 +176,8 @@ has_image() { docker image inspect --format '{{.ID}}' "$1" &>/dev/null; }
   run_bash deploy/builds 'token=t; begin_build'
   deploy '--restart=always web:2' "$secret"
   assert_order "$barrier" 'docker create'
-  assert_equal "$(ls "$state/arrivals")" build.for-t
+  assert_equal build.for-t "$(ls "$state/arrivals")"
   run_bash deploy/builds 'token=t; end_build'
   assert_called "$barrier"
-  assert_equal "$(ls "$state/arrivals")" ''
+  assert_equal '' "$(ls "$state/arrivals")"
 }

@@ -72,9 +72,9 @@ start_dockerd() {
   grep -q '^ExecStartPre=' "$units/agent@.service.d/herd-firewall.conf"
 
   prepare_as 0 --dry-run --json
-  assert_equal "$stdout" '{"kind":"setup","resource":"ops","action":"keep"}'
-  assert_equal "$stderr" 'ops1: keep'
-  assert_equal "$(calls 'docker *')" 'docker info --format {{.LiveRestoreEnabled}}'
+  assert_equal '{"kind":"setup","resource":"ops","action":"keep"}' "$stdout"
+  assert_equal 'ops1: keep' "$stderr"
+  assert_equal 'docker info --format {{.LiveRestoreEnabled}}' "$(calls 'docker *')"
 
   run_bash prepare/firewall 'set_host ops1; first_name=shop; activate_firewall() { :; }; prepare_firewall'
   assert_output 'allow_from of the agent: all'
@@ -127,7 +127,7 @@ run_hosts_file() { run_bash prepare/hosts_file 'load_project; use_hosts_of ops; 
 check_block() { # HOSTS_CONF LINES
   echo "$1" >"$GENERATED/hosts.conf"
   run_bash prepare/hosts_file 'load_project; use_hosts_of a; find_desired_block; IFS=,; echo "${desired_block[*]}"'
-  assert_equal "$stdout" "# herd begin shop,$2,# herd end shop"
+  assert_equal "# herd begin shop,$2,# herd end shop" "$stdout"
 }
 
 @test "each host with an address has a line, with its short name if that is unique" {
@@ -146,7 +146,7 @@ check_hosts_file() { # BEFORE AFTER; `B` stands for the block
   printf -v expected %b "${2//B/"$block"}"
   assert_file "$hosts" "$expected"
   if [[ $1 == "$2" ]]; then
-    assert_equal "$output" ''
+    assert_equal '' "$output"
   fi
 }
 
@@ -212,7 +212,7 @@ check_daemon_json() { # BEFORE FLAG_OF_DOCKERD AFTER MESSAGE; `=` means not rewr
   else
     local text
     text=$(<"$daemon")
-    assert_equal "${text//[[:space:]]/}" "${3/LIMITS/$limits}"
+    assert_equal "${3/LIMITS/$limits}" "${text//[[:space:]]/}"
     assert_called 'kill -HUP 77'
   fi
 }
@@ -250,7 +250,7 @@ END
   run_bash prepare/daemon_json prepare_daemon_json
   assert_status 1
   assert_output 'the previous file was restored'
-  assert_equal "$(cat "$daemon"*)" '{"debug": true}'
+  assert_equal '{"debug": true}' "$(cat "$daemon"*)"
 }
 
 @test "dockerd is reloaded after an interrupted run" {
@@ -258,15 +258,15 @@ END
   start_dockerd
   stub docker '[[ $(<"$FAKE/calls") == *HUP* ]] && echo true || echo false'
   run_bash prepare/daemon_json prepare_daemon_json
-  assert_equal "$output" "update in place: reload dockerd to apply $daemon"
+  assert_equal "update in place: reload dockerd to apply $daemon" "$output"
   assert_called 'kill -HUP 77'
 }
 
 check_log_limits() { # RECORDED_PID CONTAINERS MESSAGE RESTART
   write_file "$HERD_ROOT/run/herd/unbounded" "$1"
   run_bash prepare/log_limits "docker() { echo $2; }; apply_log_limits"
-  assert_equal "${output%%[,;]*}" "$3"
-  assert_equal "$(calls 'systemctl *')" "$4"
+  assert_equal "$3" "${output%%[,;]*}"
+  assert_equal "$4" "$(calls 'systemctl *')"
 }
 
 @test "Docker is restarted for the log limits only if it runs no containers" {
@@ -311,7 +311,7 @@ check_lock() { # FAILURES ERROR STATUS CALLS
   stub apt-get '((++attempts > '"$1"')) || { echo "'"$2"'" >&2; return 100; }'
   run_bash common/apt 'attempts=0; apt_get update'
   assert_status "$3"
-  assert_equal "$(calls 'apt-get update' | wc -l)" "$4"
+  assert_equal "$4" "$(calls 'apt-get update' | wc -l)"
   if (($4 > 1)); then
     assert_output "waiting for another package manager, for up to 15 minutes: ${2#E: }"
   fi
@@ -334,7 +334,7 @@ check_grub() { # BEFORE STATUS_OF_UPDATE_GRUB STATUS COMMAND_LINE
   assert_status "$3"
   # shellcheck source=/dev/null
   source "$grub"
-  assert_equal "$GRUB_CMDLINE_LINUX" "$4"
+  assert_equal "$4" "$GRUB_CMDLINE_LINUX"
   refute_file "$grub.herd-old"
 }
 

@@ -53,12 +53,12 @@ ask() { run_bash proxy/haproxy_api 'ask_proxy lb admin "$@"; echo "$REPLY"' "$@"
 @test "a request has several commands, and only the expected lines of the response count" {
   serve "$ADMIN_SOCKET" 'print "1\nx2\n3x\n4\0005\n"'
   ask '[0-9]' 'show a' 'show b'
-  assert_equal "$status $stdout" $'0 1\n4\n5'
+  assert_equal $'0 1\n4\n5' "$status $stdout"
   assert_file "$FAKE/requests" 'show a;show b'
 
   rm "$FAKE/requests"
   ask 1 "set server web/ops"{1..1000}" state ready"
-  assert_equal "$(tr ';' '\n' <"$FAKE/requests" | sort -u | wc -l)" 1000
+  assert_equal 1000 "$(tr ';' '\n' <"$FAKE/requests" | sort -u | wc -l)"
   (($(wc -L <"$FAKE/requests") <= 7000)) || fail "a line exceeds the buffer of HAProxy"
 }
 
@@ -91,19 +91,19 @@ END
 @test "a response has a size limit and a deadline" {
   serve "$ADMIN_SOCKET" 'if (/flood/) { 1 while print "x" x 65536 } else { sleep 60 }'
   ask '.*' flood
-  assert_equal "$status$stdout" 124
+  assert_equal 124 "$status$stdout"
 
   stub perl '[[ $6 == 10 ]] && real perl "${@:1:5}" 1 "${@:7}"' # shortens the deadline
   ask '.*' hang
-  assert_equal "$status$stdout" 124
+  assert_equal 124 "$status$stdout"
 }
 
 @test "Docker is asked for the process of a container again only if that has ended" {
   run_bash docker/processes 'find_main_process lb; find_main_process lb; echo "$REPLY"'
-  assert_equal "$stdout $(calls 'docker *' | wc -l)" "$HERD_ROOT/proc/77 1"
+  assert_equal "$HERD_ROOT/proc/77 1" "$stdout $(calls 'docker *' | wc -l)"
 
   run_bash docker/processes 'list_containers; inspect_containers "$1"; find_main_process lb' "$id"
-  assert_equal "$status $(calls 'docker container inspect *' | wc -l)" '0 1'
+  assert_equal '0 1' "$status $(calls 'docker container inspect *' | wc -l)"
 
   # Another process gets the same ID.
   run_bash docker/processes 'find_main_process lb; docker stop lb; echo 0::/init.scope >"$REPLY/cgroup"
@@ -129,7 +129,7 @@ check_response() { # RESPONSE STATUS
     HTTP/1.1 2000\r\n\r\n                                   | 1
     SSH-2.0 200\r\n\r\n                                     | 1
 END
-  assert_equal "$(head -n 2 "$FAKE/requests")" $'GET /up?a=b HTTP/1.1\r\nHost: shop.test\r'
+  assert_equal $'GET /up?a=b HTTP/1.1\r\nHost: shop.test\r' "$(head -n 2 "$FAKE/requests")"
 
   run_bash proxy/checks 'passes_checks lb "$@"' "127.0.0.1:$port"
   assert_status 0
@@ -143,7 +143,7 @@ check_request() { # RESPONSE STATUS OUTPUT
   printf %b "$1" >"$FAKE/response"
   run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' \
     HTTP 127.0.0.1 "$port" 20000 shop.test /up
-  assert_equal "$status $stdout" "$2 ${3-}"
+  assert_equal "$2 ${3-}" "$status $stdout"
 }
 
 @test "the health check of a service needs a status line with 2xx or 3xx" {
@@ -154,15 +154,15 @@ check_request() { # RESPONSE STATUS OUTPUT
     HTTP/1.1 503 Busy\r\nA: b   | 1 | GET /up returned "HTTP/1.1 503 Busy"
     SSH-2.0\0 200               | 1 | GET /up returned "SSH-2.0 200"
 END
-  assert_equal "$(head -n 2 "$FAKE/requests")" $'GET /up HTTP/1.1\r\nHost: shop.test\r'
+  assert_equal $'GET /up HTTP/1.1\r\nHost: shop.test\r' "$(head -n 2 "$FAKE/requests")"
 
   run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' TCP '' "$port" 20000 - /
-  assert_equal "$status $stdout" '1 cannot connect'
+  assert_equal '1 cannot connect' "$status $stdout"
 }
 
 @test "the time limit of that check covers a response that trickles" {
   port=$(serve tcp '$| = 1; select(undef, undef, undef, 0.1) while print "H"')
   run_bash service/health 'exec perl -e "${runtime_files[service/send_request.pl]}" -- "$@"' \
     HTTP 127.0.0.1 "$port" 500 shop.test /up
-  assert_equal "$status $stdout" '1 no response within 500 ms'
+  assert_equal '1 no response within 500 ms' "$status $stdout"
 }

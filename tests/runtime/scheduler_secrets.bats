@@ -16,7 +16,7 @@ setup() {
   write_file "$FAKE/variable" '{"Items": {"r1/same": "b25lCg==", "r1/changed": "b2xkCg==", "r0/gained": "b2xkCg=="}}'
   run_bash nomad/data 'work=$FAKE job=web secrets=(file:same env:changed file:gained)
     fetch() { :; }; set_meta() { :; }; compare_secrets; echo "$changed_secrets"'
-  assert_equal "$output" changed
+  assert_equal changed "$output"
 }
 
 # compare_in_kubernetes CODE
@@ -28,11 +28,11 @@ compare_in_kubernetes() {
 @test "Kubernetes" {
   export LIVE='{"data": {"same": "b25lCg==", "changed.env": "b2xk"}}'
   compare_in_kubernetes 'keys="same changed.env gained" live_secret=$LIVE; compare_secrets'
-  assert_equal "$output" changed
+  assert_equal changed "$output"
 
   LIVE="{\"auths\": {\"a\": {\"auth\": \"$(printf ci:one | base64)\"}, \"b\": {\"auth\": \"b2xk\"}}}"
   LIVE="{\"data\": {\".dockerconfigjson\": \"$(base64 -w 0 <<<"$LIVE")\"}}"
   compare_in_kubernetes 'logins=(a ci same b ci changed c ci gained) registries=(a b c)
     kube() { echo "$LIVE"; }; compare_pull_secret'
-  assert_equal "$output" changed
+  assert_equal changed "$output"
 }

@@ -24,11 +24,11 @@ deploy() {
 # assert_log LINE...: the standard output has exactly these lines, apart from the prefix and the indentation.
 assert_log() {
   local IFS=$'\n' text=${stdout//'ops1 web: '/}
-  assert_equal "${text//$'\n  '/$'\n'}" "$*"
+  assert_equal "$*" "${text//$'\n  '/$'\n'}"
 }
 
 # assert_web_report MEMBERS: the standard output is one report about the service, with exactly these further members.
-assert_web_report() { assert_equal "$stdout" "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}"; }
+assert_web_report() { assert_equal "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}" "$stdout"; }
 
 # The last run has changed no container.
 assert_untouched() { refute_called 'docker @(create|update|stop|start|restart|rename|rm) *'; }

@@ -14,7 +14,7 @@ setup() { restore_host empty; }
 check_options() { # WORDS EXPRESSION VALUE
   # shellcheck disable=SC2086 # several words
   HERD_SECRETS=kept run_bash service/container/options "parse_options \"\$@\"; reject_further_args; echo \"$2\"" $1
-  assert_equal "$output" "$3"
+  assert_equal "$3" "$output"
 }
 
 @test "options" {
@@ -51,7 +51,7 @@ END
   while read -r line <&"$pipe" && [[ $line != end ]]; do
     shown+="${line#herd:activity}|"
   done
-  assert_equal "$shown" ' waiting for another run of the script of web|| waiting until web is healthy||'
+  assert_equal ' waiting for another run of the script of web|| waiting until web is healthy||' "$shown"
 }
 
 @test "--help works on any machine" {
@@ -73,10 +73,10 @@ END
   docker network create herd-shop
   docker network create other
   P=secret eval "$stdout"
-  assert_equal "$(docker fake get web env.A)" "$hostile"
-  assert_equal "$(docker fake get web env.P)" secret
-  assert_equal "$(docker fake get web arguments)" ,%2A,
-  assert_equal "$(docker fake get web networks)" ' herd-shop other'
+  assert_equal "$hostile" "$(docker fake get web env.A)"
+  assert_equal secret "$(docker fake get web env.P)"
+  assert_equal ,%2A, "$(docker fake get web arguments)"
+  assert_equal ' herd-shop other' "$(docker fake get web networks)"
   assert_output --publish=10.0.0.2:80:80/tcp
 }
 
@@ -85,7 +85,7 @@ END
   on_docker 'exec *' 'echo "${*: -2}"; exit 7'
   web --exec --tty -- ls -l
   assert_status 7
-  assert_equal "$output" 'ls -l'
+  assert_equal 'ls -l' "$output"
   assert_called "docker exec --interactive --tty $(docker fake get web id) *"
 
   docker stop web
@@ -108,7 +108,7 @@ check_image() { # REFERENCE REFERENCE_OF_THE_CONTAINER
   on_docker 'tag * *@*' 'fail refusing to create a tag with a digest reference'
   deploy "--restart=always $1" 'recorded_id=sha256:recorded recorded_digest=sha256:d'
   assert_containers "web:running:always:$2"
-  assert_equal "$(docker fake get web image)" sha256:recorded
+  assert_equal sha256:recorded "$(docker fake get web image)"
   assert_file "$HERD_ROOT/var/lib/herd/state/web.images" sha256:recorded
 }
 
@@ -124,7 +124,7 @@ END
   write_service web web:1 'gate=(gate) gate_image=gate:1'
   web --pull --json
   assert_status 2
-  assert_equal "$stdout" '{"kind":"image","resource":"gate:1","summary":"no digest in herd.lock"}'
+  assert_equal '{"kind":"image","resource":"gate:1","summary":"no digest in herd.lock"}' "$stdout"
 }
 
 # --- Health checks ---

@@ -47,7 +47,7 @@ check_comparison() { # OLD NEW CHANGE...
   local IFS=$'\n'
   run_bash service/container/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' \
     "${1// /$'\n'}" "${2// /$'\n'}"
-  assert_equal "$stdout" "${*:3}"
+  assert_equal "${*:3}" "$stdout"
 }
 
 @test "differences are listed by the kind of each flag" {
@@ -78,7 +78,7 @@ END
 END
   local check="$own.check=HTTP\\ 80\\ 500\\ 0\\ 2\\ localhost\\ /"
   run_bash service/container/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' "$check" "${check}up"
-  assert_equal "$stdout" 'health.path: / -> /up'
+  assert_equal 'health.path: / -> /up' "$stdout"
   run_bash service/container/changes 'compare_descriptions "$@"; echo "${changes[@]}"' \
     --init $'--no-healthcheck=true\n'"$check"
   assert_output 'health.protocol: none -> HTTP'
@@ -96,7 +96,7 @@ END
 @test "a higher limit is applied in place, and going back then replaces the container" {
   deploy "${present//256m/512m} --restart=unless-stopped web:1 a b"
   refute_called 'docker @(create|stop|start) *'
-  assert_equal "$(docker fake get web memory)" 536870912
+  assert_equal 536870912 "$(docker fake get web memory)"
   assert_containers web:running:unless-stopped:web:1
 
   write_service web "$present --env=FAKE=exit-1 web:1 a b"
@@ -124,7 +124,7 @@ END
   assert_log 'update in place' 'name: other -> web' 'memory: 1g -> 256m' 'restart: no -> always' healthy
   refute_called 'docker @(create|stop|start) *'
   assert_containers web:running:always:web:1
-  assert_equal "$(docker fake get web memory)" 268435456
+  assert_equal 268435456 "$(docker fake get web memory)"
 }
 
 @test "a swap limit that the kernel does not support is no difference" {
@@ -203,10 +203,10 @@ END
   on_docker --after --nth=1 'update *' 'docker fake set web state=exited'
   web
   assert_status 1
-  assert_equal "$(docker fake get web cpus) $(docker fake get web memory)" '1000000000 536870912'
+  assert_equal '1000000000 536870912' "$(docker fake get web cpus) $(docker fake get web memory)"
 }
 
 @test "a restart policy is compared as Docker shows it" {
   run_bash docker/flags 'to_inspected_unit restart on-failure:0; echo "$REPLY"'
-  assert_equal "$stdout" on-failure
+  assert_equal on-failure "$stdout"
 }

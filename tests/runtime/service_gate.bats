@@ -30,7 +30,7 @@ assert_gate() {
     call=${call%% web ops1 *}
     operations+=" ${call##* }"
   done < <(calls 'docker run *--entrypoint=gate *')
-  assert_equal "${operations# }" "$*"
+  assert_equal "$*" "${operations# }"
 }
 
 check_gate() { # HOST WORDS RULE OPTION STATUS OPERATIONS CONTAINERS MESSAGE

@@ -20,7 +20,7 @@ check_report() { # FIELDS HEALTH CHECKS
   docker fake set web $1
   web --status --json
   assert_output "\"health\":\"$2\""
-  assert_equal "$(count_checks)" "$3"
+  assert_equal "$3" "$(count_checks)"
 }
 
 @test "the status has the present result, whatever Docker has found last" {
@@ -55,7 +55,7 @@ check_command() { # FIELDS COMMAND
   docker fake set web $1
   on_docker 'exec *' 'printf "[%s]" "${@:4}" >"$FAKE/command"'
   web --status
-  assert_equal "$(<"$FAKE/command")" "$2"
+  assert_equal "$2" "$(<"$FAKE/command")"
 }
 
 @test "the command is the one that Docker runs" {

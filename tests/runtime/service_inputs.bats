@@ -25,7 +25,7 @@ setup() { restore_host edited; }
 # assert_copy TEXT: the service has this file, and nothing is left of another version.
 assert_copy() {
   assert_file "$copy" "$1"
-  assert_equal "$(echo "$state"/{config,secrets}/*)" "$state/config/web $state/secrets/web"
+  assert_equal "$state/config/web $state/secrets/web" "$(echo "$state"/{config,secrets}/*)"
 }
 
 @test "a changed file is reloaded if the service can do that" {
@@ -86,7 +86,7 @@ check_rollback() { # SETTINGS RULE MESSAGE [WORDS]
   web
   assert_status 1
   assert_output "$3"
-  assert_equal "$(docker fake get web state)" running
+  assert_equal running "$(docker fake get web state)"
   assert_copy old
 }
 
@@ -107,8 +107,8 @@ END
   chmod +x "$GENERATED/core/web/ops1/hook"
   deploy "--tmpfs=/etc/app/cache:rw $configured" "$files config_files=(dns/zones/ 'core/web/{host}/hook')"
   assert_output 'config zones/: new' 'config hook: new' 'config app.conf: gone'
-  assert_equal "$(find "$state/config/web" -mindepth 1 -printf '%P:%m\n' | sort | paste -sd ' ')" \
-    'cache:755 hook:555 zones/a.zone:644 zones:755'
+  assert_equal 'cache:755 hook:555 zones/a.zone:644 zones:755' \
+    "$(find "$state/config/web" -mindepth 1 -printf '%P:%m\n' | sort | paste -sd ' ')"
 }
 
 # --- Secrets ---
@@ -126,13 +126,13 @@ templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--pa
   write_file "$HERD_SECRETS/key" first second
   write_file "$source_file" 'password = ${secret:password}'
   deploy "$templates" "$with_secrets"
-  assert_equal "$(docker fake get web env.PASSWORD)" 'p@ss word'
-  assert_equal "$(docker fake get web env.URL)" db://p%40ss%20word
-  assert_equal "$(docker fake get web env.KEY)" $'first\nsecond'
+  assert_equal 'p@ss word' "$(docker fake get web env.PASSWORD)"
+  assert_equal db://p%40ss%20word "$(docker fake get web env.URL)"
+  assert_equal $'first\nsecond' "$(docker fake get web env.KEY)"
   assert_called 'docker create * app:1 --password=p@ss word'
   refute_called 'docker create *@(p@ss|p%40ss|second)* app:1 *'
   assert_file "$copy" 'password = p@ss word'
-  assert_equal "$(stat --format=%a "$copy" "$state/secrets/web/key")" $'400\n400'
+  assert_equal $'400\n400' "$(stat --format=%a "$copy" "$state/secrets/web/key")"
   assert_called "chown -- +70 $state/secrets/web.next/key"
 
   HERD_SECRETS='' web --dry-run # as at boot
@@ -167,7 +167,7 @@ check_secret() { # VARIABLE VALUE MESSAGE
   write_file "$HERD_SECRETS/password" new-password
   write_file "$HERD_SECRETS/key" new-key
   deploy "$templates" "$with_secrets"
-  assert_equal "$(cat "$state"/logs/shop/web/*)" 'started with ******** and ********'
+  assert_equal 'started with ******** and ********' "$(cat "$state"/logs/shop/web/*)"
 }
 
 @test "a secret that Docker cannot pass unchanged is refused" {

@@ -47,7 +47,7 @@ END
   write_service web '--restart=no --env=FAKE=exit-1 web:2' completes=yes
   web
   assert_status 1
-  assert_equal "$(calls 'docker start *')" 'docker start web'
+  assert_equal 'docker start web' "$(calls 'docker start *')"
   assert_containers web:exited:no:web:1 web.failed:exited:no:web:2
 }
 
@@ -111,7 +111,7 @@ END
   docker fake set web restarts=5 state=restarting
   web --trial=judge
   assert_status 0
-  assert_equal "$(docker fake get web restarts)" 0
+  assert_equal 0 "$(docker fake get web restarts)"
 
   write_service web '--restart=always --env=FAKE=crash-loop web:2'
   web --trial=start
@@ -142,12 +142,12 @@ deliver() {
   assert_called "chown -- +9:9 $secrets.next/KEY.pem"
   deliver old 'secret_file key mount_as=KEY.pem mode=0444'
   assert_output restart 'secret KEY.pem: changed'
-  assert_equal "$(stat --format=%a "$secrets/KEY.pem" "${secrets%/*}" | xargs)" '444 700'
+  assert_equal '444 700' "$(stat --format=%a "$secrets/KEY.pem" "${secrets%/*}" | xargs)"
 
   deliver new 'secret_file key mount_as=KEY.pem mode=0444'
   assert_file "$secrets/KEY.pem" new
   web # as at boot
   assert_log keep healthy
   deliver new ''
-  assert_equal "$(ls "$secrets")" key
+  assert_equal key "$(ls "$secrets")"
 }

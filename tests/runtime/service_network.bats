@@ -37,13 +37,13 @@ setup() { restore_host deployed; }
     '--ctstate DNAT --ctorigdst 10.0.0.1 --ctorigdstport 80 -j DROP' '! -i docker0 --dport 8080 -j DROP'
 
   run_bash service/network/names 'print_name_flags web'
-  assert_equal "${stdout//$'\n'/ }" "$(echo --add-host={db:172.17.0.1,ops1:10.0.0.1,ops2:10.0.0.2,ops3:10.0.0.3})"
+  assert_equal "$(echo --add-host={db:172.17.0.1,ops1:10.0.0.1,ops2:10.0.0.2,ops3:10.0.0.3})" "${stdout//$'\n'/ }"
 }
 
 check_admitted() { # NETWORKS FLAG HOST_NETWORK_PORT MATCH
   run_bash service/network/network 'first_name=shop networks=($1) host_network_ports=($3); name_networks
     bridge_of() { REPLY=$1; }; admit_own_containers "$2"' "${@:1:3}"
-  assert_equal "$(sed 's/^4 -A HERD-LOCAL //; s/ -j ACCEPT$//' <<<"$stdout" | paste -sd ,)" "$4"
+  assert_equal "$4" "$(sed 's/^4 -A HERD-LOCAL //; s/ -j ACCEPT$//' <<<"$stdout" | paste -sd ,)"
 }
 
 @test "the containers of a host are admitted to the ports of its services" {
@@ -70,7 +70,7 @@ END
 }
 
 @test "the container's own lines in /etc/hosts are no drift, and last until its next start" {
-  assert_equal "$(stat --format=%a "${mounted%/*}")" 700
+  assert_equal 700 "$(stat --format=%a "${mounted%/*}")"
   echo '10.9.9.9 own' >>"$mounted"
   web --status
   assert_status 0

@@ -48,8 +48,8 @@ setup() { restore_host surged; }
   assert_status 0
   assert_containers "$new"
   refute_called 'docker @(create|start) *'
-  assert_equal "$(docker fake get web mount./run/secrets)" "$state/secrets/web"
-  assert_equal "$(ls "$state/secrets")" web
+  assert_equal "$state/secrets/web" "$(docker fake get web mount./run/secrets)"
+  assert_equal web "$(ls "$state/secrets")"
   [[ $(calls '@(sync --file-system|docker stop) *') == sync*'docker stop web'*sync* ]] || fail 'a barrier is missing'
 
   web --end-surge
@@ -148,5 +148,5 @@ END
     web --keep-surge
     addresses+=" $(docker fake get web flags | sed -n 's/^--mac-address=.*://p')"
   done
-  assert_equal "$addresses" ' 01 02 01'
+  assert_equal ' 01 02 01' "$addresses"
 }

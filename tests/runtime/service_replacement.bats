@@ -43,15 +43,14 @@ setup() { :; } # each test restores its own host
 @test "a replacement creates the new container first, and makes at most 16 calls" {
   restore_host replaced
   assert_containers "$new"
-  assert_equal "$(calls 'docker @(create|update|stop|rename|start|rm) *' | cut -d ' ' -f 2-4)" \
-    'create --name=web.next --pull=never
+  assert_equal 'create --name=web.next --pull=never
 update --restart=no web
 stop web
 rename web web.prev
 rename web.next web
 update --restart=unless-stopped web
 start web
-rm web.prev'
+rm web.prev' "$(calls 'docker @(create|update|stop|rename|start|rm) *' | cut -d ' ' -f 2-4)"
   (($(calls 'docker *' | wc -l) <= 16)) || fail "$(calls 'docker *')"
 }
 
@@ -101,7 +100,7 @@ END
   web
   assert_status 0
   assert_containers "$new"
-  assert_equal "$(calls 'docker @(create|stop|rm) *')" 'docker rm web.prev'
+  assert_equal 'docker rm web.prev' "$(calls 'docker @(create|stop|rm) *')"
 }
 
 # Nothing can be created, so the run ends right after the recovery.
@@ -212,7 +211,7 @@ END
   run_bash host/adoptions 'undo() { rename_container a b || remove_container a || read_inventory || echo failed; }
     trap undo TERM
     kill $$'
-  assert_equal "$stdout" failed
+  assert_equal failed "$stdout"
 }
 
 @test "the previous files are kept as long as the previous container" {

@@ -36,7 +36,7 @@ open_session() {
     cat "$archive" >&"$requests"
     receive
   fi
-  assert_equal "$frame_type" ready
+  assert_equal ready "$frame_type"
 }
 
 disconnect() { exec {requests}>&- {answers}<&-; }
@@ -79,7 +79,7 @@ await() {
       errors:"$1") stderr+=$payload ;;
     esac
   done
-  assert_equal "$frame_id" "$1"
+  assert_equal "$1" "$frame_id"
   status=$payload output=$stdout$stderr
 }
 
@@ -94,15 +94,15 @@ write_release_script() {
 @test "a host keeps the shared files privately, and uses them only if they have the digest" {
   open_session
   close_session
-  assert_equal "$has_sent_shared $(stat --format %a "$KEPT")" 'yes 600'
+  assert_equal 'yes 600' "$has_sent_shared $(stat --format %a "$KEPT")"
   open_session
   close_session
-  assert_equal "$has_sent_shared" ''
+  assert_equal '' "$has_sent_shared"
 
   echo >>"$KEPT"
   open_session
   close_session
-  assert_equal "$has_sent_shared" yes
+  assert_equal yes "$has_sent_shared"
 }
 
 @test "each command has its own files, streams and status" {
@@ -121,7 +121,7 @@ write_release_script() {
   send link 3 missing 3/file
   request 3 identify
   await 3
-  assert_equal "$status$stdout" 2
+  assert_equal 2 "$status$stdout"
   assert_output 'cannot write'
 
   on_docker 'load*' 'cat >"$FAKE/loaded"; exit'
@@ -130,7 +130,7 @@ write_release_script() {
   send input 4 archive
   send input 4
   await 4
-  assert_equal "$(<"$FAKE/loaded")" 'an archive'
+  assert_equal 'an archive' "$(<"$FAKE/loaded")"
   close_session
 }
 
@@ -147,9 +147,9 @@ write_release_script() {
   disconnect
   echo >"$FAKE/gate"
   wait "$session"
-  assert_equal "$(<"$FAKE/result")" hunter22
+  assert_equal hunter22 "$(<"$FAKE/result")"
   assert_link "$RELEASES/services/slow" "$RELEASES/$RELEASE"
-  assert_equal "$(echo "${KEPT%/*}"/herd-deploy.*)" "${KEPT%/*}/herd-deploy.*"
+  assert_equal "${KEPT%/*}/herd-deploy.*" "$(echo "${KEPT%/*}"/herd-deploy.*)"
 }
 
 @test "a script whose modules are loaded runs in a fork, and still ends at a failed command" {
@@ -159,15 +159,15 @@ write_release_script() {
   open_session
   request 1 update "$RELEASE" web
   await 1
-  assert_equal "$status $stderr" "1 deploy.sh $RELEASES/$RELEASE"$'\n'
+  assert_equal "1 deploy.sh $RELEASES/$RELEASE"$'\n' "$status $stderr"
   request 2 run "$RELEASE" core/other.sh
   await 2
-  assert_equal "$status $stderr" "1 other.sh $RELEASES/$RELEASE"$'\n'
+  assert_equal "1 other.sh $RELEASES/$RELEASE"$'\n' "$status $stderr"
 
   ln -s "$RELEASES/$RELEASE" "$RELEASES/services/web" # this may have another runtime than the caller's release
   request 3 run_deployed bbbbbbbbbbbbbbbb web
   await 3
-  assert_equal "$status $stderr" "1 web.sh $RELEASES/$RELEASE"$'\n'
+  assert_equal "1 web.sh $RELEASES/$RELEASE"$'\n' "$status $stderr"
   close_session
 }
 
@@ -179,12 +179,12 @@ write_release_script() {
     request "$id" update "$RELEASE" web
     await "$id"
   done
-  assert_equal "$(grep -c '^ip -o addr' "$FAKE/calls")" 1
+  assert_equal 1 "$(grep -c '^ip -o addr' "$FAKE/calls")"
 
   request 3 renew_lock
   await 3
   request 4 update "$RELEASE" web
   await 4
-  assert_equal "$(grep -c '^ip -o addr' "$FAKE/calls")" 2
+  assert_equal 2 "$(grep -c '^ip -o addr' "$FAKE/calls")"
   close_session
 }

@@ -60,18 +60,18 @@ check_guard() {
   local settings='image_id=db:1; directories() {
     directory "$data" 70:70 0700 volume=pg; directory "$data.ro" 0:0 0755 read-only; named_volume v 0:0 0755; }'
   guard "$settings; steps() { check_volumes; log_missing_volumes; }"
-  assert_equal "$output" "add: the directory $data"$'\n'"add: the directory $data.ro"$'\nadd: the Docker volume v'
+  assert_equal "add: the directory $data"$'\n'"add: the directory $data.ro"$'\nadd: the Docker volume v' "$output"
   refute_file "$data"
 
   guard "$settings"
-  assert_equal "$(calls 'chown *')" "chown -- 70:70 $data.herd-new
+  assert_equal "chown -- 70:70 $data.herd-new
 chown -- 0:0 $data.ro.herd-new
-chown -- 999:0 $docker_volumes/v/_data"
-  assert_equal "$(stat --format=%a "$data")" 700
+chown -- 999:0 $docker_volumes/v/_data" "$(calls 'chown *')"
+  assert_equal 700 "$(stat --format=%a "$data")"
   assert_file "$marker" 'shop db ops1'
   refute_file "$HERD_ROOT/srv/.db.ro.herd-volume"
   assert_file "$state/volumes/db" "$data"$'\nv'
-  assert_equal "$(sort "$owners/shop/volumes/db")" $'- v\n'"pg $data"
+  assert_equal $'- v\n'"pg $data" "$(sort "$owners/shop/volumes/db")"
 }
 
 @test "a marker names the main writer, follows a take-over, and is recorded for a mount point" {
@@ -230,7 +230,7 @@ END
   name=$(docker fake get db mount./extra)
   docker rm --force db
   guard 'steps() { check_volumes; anonymous_mount_flags anonymous_volumes words; echo "${words[@]}"; }'
-  assert_equal "$output" "--mount=type=volume,source=$name,\"target=/extra\""
+  assert_equal "--mount=type=volume,source=$name,\"target=/extra\"" "$output"
 }
 
 check_named_volume() { check_guard "$1" "directories() { named_volume v 0:0 0700 $2; }" '' "${3-}"; }

@@ -7,7 +7,7 @@ load deploy
 # check_output MODULES CODE EXPECTED
 check_output() {
   run_bash "$1" "$2"
-  assert_equal "$output" "$3"
+  assert_equal "$3" "$output"
 }
 
 # check_advice MODULES CODE FOR_SCRIPT FOR_HERDC
@@ -24,7 +24,7 @@ refute_in_runtime() {
   local compiler=$BATS_TEST_DIRNAME/../../compiler found
   found=$(grep -rnE --include='*.sh' "^[^#]*[\"'].*($1)" "$compiler/runtime" "$compiler"/backend/*/runtime |
     grep -vE "${2:-^$}") || true
-  assert_equal "$found" ''
+  assert_equal '' "$found"
 }
 
 @test "advice depends on the caller" {
@@ -70,10 +70,10 @@ END
 @test "the labels in which a launcher keeps its records are not named" {
   local changes=$'labels.org.herdc.cluster: a -> b\nMeta[org.herdc.cluster]: a -> b\nlabels.tier: a -> b\n'
   changes+='deployment/web spec.template.metadata.annotations.herdc/secrets: a -> b'
-  assert_equal "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
-    --arg changed_secrets '' \
-    --from-file "$repository/compiler/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')" \
-    'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b'
+  assert_equal 'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b' \
+    "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
+      --arg changed_secrets '' \
+      --from-file "$repository/compiler/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')"
 }
 
 @test "the output of apt is not part of the progress of a launch" {
