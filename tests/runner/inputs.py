@@ -25,7 +25,7 @@ def _compile(pattern):
 
 
 class Inputs:
-    """The declarations and the files of one checkout. Each file is read once."""
+    """The declarations and the files of one checkout. Each file is hashed once."""
 
     def __init__(self, root):
         self.root = root
@@ -43,11 +43,17 @@ class Inputs:
 
     def _find(self, pattern):
         if pattern.startswith("@"):
-            return set().union(*map(self.matches, self.declarations["groups"][pattern[1:]]))
+            return self._group(pattern[1:])
         if "#" in pattern:
             return {pattern} if self._code_blocks(pattern) else set()
         expression = _compile(pattern)
         return {path for path in self.files if expression.match(path) and not path.endswith(".md")}
+
+    def _group(self, name):
+        patterns = self.declarations["groups"][name]
+        included = [self.matches(pattern) for pattern in patterns if not pattern.startswith("!")]
+        excluded = [self.matches(pattern[1:]) for pattern in patterns if pattern.startswith("!")]
+        return set().union(*included).difference(*excluded)
 
     def own_files(self, name):
         """Returns the files that belong to a test because of its name."""
@@ -66,7 +72,16 @@ class Inputs:
         entries = self._entries(name)
         if not entries:
             raise UndeclaredTest(f"{name} is a recorded test, so tests/runner/inputs.toml must declare its inputs")
-        return self.own_files(name).union(*(self.matches(pattern) for patterns in entries for pattern in patterns))
+        own = self.own_files(name)
+        declared = own.union(*(self.matches(pattern) for patterns in entries for pattern in patterns))
+        return declared.union(*(self.matches(f"@{feature}") for feature in self._used_features(own, declared)))
+
+    def _used_features(self, own, declared):
+        """Yields each feature that a test's own files mention, of the groups among its declared inputs."""
+        for group, features in self.declarations.get("features", {}).items():
+            if self.matches(f"@{group}") <= declared:
+                text = b"\n".join(map(self._read, own)).decode(errors="replace")
+                yield from (feature for feature, expression in features.items() if re.search(expression, text))
 
     def key(self, name):
         """Returns 16 hexadecimal digits that change with the name, the contents or the mode of any input."""

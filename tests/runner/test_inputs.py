@@ -13,6 +13,7 @@ from main import RECORD, ROOT, SETS, STALE_SETS, recorded
 
 TESTS = recorded(ctest.list_tests(sys.argv.pop(1)))
 INPUTS = Inputs(ROOT)
+STALE_INPUTS = {test.name: INPUTS.of(test.name) for test in TESTS if test.set in STALE_SETS}
 
 # The directories that the harness has variables for.
 DIRECTORIES = {"root": "", **{name: f"tests/{name}/" for name in ("fakes", "harness", "integration", "scenarios")}}
@@ -32,7 +33,7 @@ def named_files(path):
 def stale_after(*patterns):
     """Returns the tests of `--stale` that have one of these files among their inputs."""
     edited = set().union(*map(INPUTS.matches, patterns))
-    return {test.name for test in TESTS if test.set in STALE_SETS and INPUTS.of(test.name) & edited}
+    return {name for name, inputs in STALE_INPUTS.items() if inputs & edited}
 
 
 class Declarations(unittest.TestCase):
@@ -43,7 +44,8 @@ class Declarations(unittest.TestCase):
     def test_each_pattern_matches_a_file(self):
         for table in "groups", "tests":
             for name, patterns in INPUTS.declarations[table].items():
-                self.assertEqual([pattern for pattern in patterns if not INPUTS.matches(pattern)], [], name)
+                unmatched = [pattern for pattern in patterns if not INPUTS.matches(pattern.removeprefix("!"))]
+                self.assertEqual(unmatched, [], name)
 
     def test_each_set_is_known_to_the_runner(self):
         in_cmake = re.search(r"set\(HERDC_TEST_SETS (.*)\)", (ROOT / "cmake/test.cmake").read_text())[1]
@@ -103,6 +105,32 @@ class Reach(unittest.TestCase):
     def test_the_scripts_of_gates_and_proxies_reach_their_tests(self):
         self.assertIn("scenarios/deploy-gate", stale_after("tests/golden/clusters/one-machine/expected/*/core"))
         self.assertIn("integration/haproxy_engine", stale_after("tests/golden/haproxy/*/expected/*/core"))
+
+    def test_an_edit_of_a_feature_reaches_few_tests(self):
+        # Most projects with a database have a migration and a backup, and many scenarios read a log.
+        limits = {"jobs": 45, "backups": 30, "logs": 20}
+        for feature in INPUTS.declarations["features"]["docker"]:
+            for module in INPUTS.matches(f"@{feature}") & INPUTS.matches("compiler/runtime"):
+                with self.subTest(module):
+                    self.assertLess(len(stale_after(module)), limits.get(feature, 15))
+
+    def test_an_edit_of_a_feature_reaches_its_tests_and_a_deployment_without_it(self):
+        for module, tests in {
+            "deploy/transfer.sh": {"light/move", "light/intent", "scenarios/deploy-journey"},
+            "encryption/tunnel.sh": {"light/encryption", "scenarios/deploy-encryption", "scenarios/deploy-journey"},
+            "host/adoptions.sh": {"light/lifecycle", "scenarios/deploy-import"},
+            "host/isolation.sh": {"light/isolation", "scenarios/deploy-encryption"},
+            "job/guard.sh": {"light/generations", "light/volume-backups", "scenarios/deploy-backups"},
+            "job/run.sh": {"light/jobs", "scenarios/deploy-jobs", "scenarios/deploy-starter"},
+        }.items():
+            with self.subTest(module):
+                self.assertLessEqual(tests | {"light/deploy"}, stale_after(f"compiler/runtime/{module}"))
+
+    def test_each_runtime_module_reaches_a_test_with_real_programs(self):
+        modules = INPUTS.matches("compiler/runtime/*/*") | INPUTS.matches("compiler/backend/*/runtime")
+        # light/deploy has all features, but uses none.
+        tests = [test.name for test in TESTS if test.set in ("integration", "e2e") and test.name != "light/deploy"]
+        self.assertEqual(modules.difference(*(STALE_INPUTS[name] for name in tests)), set())
 
     def test_an_edit_of_the_executor_reaches_every_deployment(self):
         deployments = {test.name for test in TESTS if test.set == "e2e" and "/deploy-" in test.name}
