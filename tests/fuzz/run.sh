@@ -4,6 +4,8 @@
 #   tests/fuzz/run.sh [SECONDS [TARGET…]]    Run each target for SECONDS [default: 300, all targets]
 #
 # New inputs are kept in build/fuzz/corpus/ for the next run, and failing ones in build/fuzz/failures/.
+# To reproduce a failure, pass its file to build/fuzz/tests/fuzz/fuzz_TARGET. Shrink it with -minimize_crash=1, and
+# commit it to tests/fuzz/corpus/TARGET/ with the fix. targets.h describes the targets and their invariants.
 # Exits with status 1 if a target fails.
 set -euo pipefail
 

@@ -90,6 +90,8 @@ power_off() {
   done
 }
 
+# These hosts have loop-mounted ext4, so `power_off` loses what they have not flushed. Cut the power at once, because
+# another test's `sync` hides a fault.
 hosts_with_real_disks=()    # set it before the hosts start
 declare -A loop_disks_of=() # the mount points of each of those hosts, separated by spaces
 

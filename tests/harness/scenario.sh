@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
-# Helpers for scenarios.
+# The course of a test with several hosts: its sections, the generated scripts on all hosts, and writes to ZooKeeper.
 
 # abort MESSAGE: fails the scenario, also from a subshell. `fail` ends only the current shell, and bash ignores the exit
 # status of a `$(…)` in an argument.
@@ -146,6 +146,7 @@ assert_no_data_loss() {
   report "$(tail -n 1 "$WORK/monitor/judgement")"
 }
 
+# report MESSAGE: prints a measurement, which appears in the summary of tests/run.sh.
 report() { printf 'MEASURED: %s\n' "$*"; }
 
 # --- Inspecting the cluster ---

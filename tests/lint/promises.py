@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that the table in tests/README.md names existing tests for each numbered promise of SECURITY.md."""
+"""Checks that promises.toml names existing tests for each numbered promise of SECURITY.md."""
 import re
 import sys
+import tomllib
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -14,9 +15,10 @@ def exists(test):
 
 
 promises = re.findall(r"(?m)^- \*\*([A-Z]\d+)\.\*\*", (TESTS.parent / "SECURITY.md").read_text())
-rows = dict(re.findall(r"(?m)^\| ([A-Z]\d+) \|.*\| (`.*`) \|$", (TESTS / "README.md").read_text()))
-tests = re.findall("`(.*?)`", " ".join(rows.values()))
+rows = tomllib.loads((TESTS / "lint/promises.toml").read_text())
+tests = [test for row in rows.values() for test in row]
 problems = [f"{test} does not exist" for test in tests if not exists(test)]
+problems += [f"{promise} has no test" for promise, row in rows.items() if not row]
 if not promises or promises != list(rows):
-    problems.append(f"SECURITY.md has the promises {promises}, but the table has {list(rows)}")
+    problems.append(f"SECURITY.md has the promises {promises}, but promises.toml has {list(rows)}")
 sys.exit("\n".join(problems) or None)

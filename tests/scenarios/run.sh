@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Usage: run.sh NAME|PATH [SECTION…]
 # Runs the scenario cases/NAME.sh, or the one in PATH, on three new virtual hosts. By default, all of its sections run.
+# Unless NAME starts with `deploy-`, its source is examples/NAME, cases/NAME.herd or cluster.herd, whichever exists.
+# With CI=true, it also fails if the real host's /etc changes.
 # See tests/README.md for how to write one.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh

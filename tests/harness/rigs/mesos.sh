@@ -1,7 +1,12 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2016,SC2034,SC2154 # inner shells expand variables, and others are shared with the scenarios
-# Machines for the real ClusterD, Marathon and Chronos, whose paths come from the variables that tests/README.md
-# describes. The vendors' images are replaced by stand-ins: Debian 12 with Java 8, ClusterD's libmesos and the program.
+# Machines for the real ClusterD, Marathon and Chronos. The vendors' images are replaced by fakes: Debian 12 with Java 8,
+# ClusterD's libmesos and the program. No package registry has the programs, so these variables hold their paths:
+#
+#   HERDC_CLUSTERD  A package `aventer-mesos` of ClusterD 1.11.0-0.9.0 for Debian 12. For Marathon and Chronos, its
+#                   /usr/lib/libmesos.so must include the JNI bindings.
+#   HERDC_MARATHON  A directory with Marathon 1.11.24, which is installed as /marathon and has bin/marathon.
+#   HERDC_CHRONOS   A directory with Chronos 3.0.2, which is installed as /chronos and has chronos.jar.
 
 # The hosts have the release of ClusterD's package, and the fixtures' lists of packages depend on it.
 export HERDC_DEBIAN=bookworm
@@ -16,7 +21,7 @@ package_url=http://$network.1:8000/clusterd.deb
 require_programs() {
   local name
   for name in "$@"; do
-    [[ -n ${!name-} ]] || skip "not run, because $name is not set (see tests/README.md)"
+    [[ -n ${!name-} ]] || skip "not run, because $name is not set (see tests/harness/rigs/mesos.sh)"
     [[ -e ${!name} ]] || fail "$name is ${!name}, which does not exist"
   done
 }

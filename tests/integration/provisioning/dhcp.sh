@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs three Kea servers on the generated dhcp/, with the scripts of std.kea but without Docker, and real DHCP clients.
+# It checks reservations, boot files and relays, and that no address is leased twice when a server is killed.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the scripts of std.bind and the real BIND on generated zones, with one network namespace for each server, and
 # queries them with dig.
+# It checks every name, forward and reverse, and recursion, transfers and serials.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the generated install.sh on disk images of every kind. See install_disks.py.
+# A disk that it refuses must stay unchanged, byte for byte.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs nomad/launch.sh against a real Nomad with TLS and ACLs, and inspects the running containers.
+# It checks hostile strings, secrets, updates, rollbacks, each kind of job, volumes and pruning.
 # shellcheck disable=SC2016 # many strings here contain a literal `$`
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh

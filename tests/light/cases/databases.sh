@@ -1,5 +1,7 @@
 # The real PostgreSQL, Patroni, pgBackRest, etcd and Valkey of the standard library. `db` is a cluster that has its
 # backups on the SFTP server ops130, and `solo` is a single server that has them in a directory.
+# The sections check settings and their drift, a replica that lacks WAL, restores after failovers while archiving fails,
+# gaps in the archive, and the checks of outcomes.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
 require openssl
 create_sftp_keys

@@ -1,4 +1,6 @@
 # `encryption` on links with an MTU of 1450 and a strict reverse-path filter. A capture on the switch is the judge.
+# It has no marker, also with the tunnel stopped. Switching on and off and new keys fail no request. The sections also
+# cover forged addresses, hosts that join and leave, the playbook, and an eviction.
 require wg wireguard-go conntrack socat ansible-playbook
 start_light_hosts ops100 ops110 ops120 ops130
 machines=(ops100 ops110 ops120)

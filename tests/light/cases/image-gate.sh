@@ -1,4 +1,5 @@
 # Commits that put a handcrafted image into herd.lock.
+# The audit must reject the image, whether it comes from a bundle or from another host.
 start_light_hosts ops100 ops110
 declare_web '["ops100", "ops110"]'
 deploy

@@ -1,4 +1,5 @@
 # `herdc deploy --move` with the real rsync, under a load of writes. The commands are those of docs/how-to/move-data.md.
+# The sections cover failures that are undone, a hostile source, another host or path, and retirement.
 # shellcheck source=tests/light/writes/load.sh
 source "$light/writes/load.sh"
 require getfacl getfattr getcap

@@ -1,4 +1,5 @@
 # Power failures that lose every block which the host has not flushed. Docker and the system have a disk each.
+# The host must recover from one after a deployment, and during a load, a pull, a build and the creation of a container.
 hosts_with_real_disks=(ops100)
 start_light_hosts ops100
 cat >>"$source/web/Dockerfile" <<'DOCKERFILE'

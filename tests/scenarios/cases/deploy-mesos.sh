@@ -1,5 +1,7 @@
 # examples/factual on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents. The edits
 # change sizes, addresses, keys and pins, and leave out PXE.
+# Routes, data and jobs must work, also after each leader is killed, after all hosts restart, and with passwords. It
+# needs about 10 GiB of memory, 25 GiB of disk space and an hour.
 # shellcheck source=tests/harness/rigs/mesos.sh
 source "$harness/rigs/mesos.sh"
 require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS

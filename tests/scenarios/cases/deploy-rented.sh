@@ -1,4 +1,5 @@
 # The project of `herdc init` on servers like those that providers rent out; see tests/harness/rigs/rented.sh.
+# It checks held locks of apt and dpkg, an update, a reboot, and a missing firewall rule between two hosts.
 # shellcheck source=tests/harness/rigs/rented.sh
 source "$harness/rigs/rented.sh"
 machines=()

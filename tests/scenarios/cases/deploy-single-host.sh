@@ -1,5 +1,6 @@
 # The project of `herdc init` on one server, under load. Then Debian's Miniflux runs beside it, and the server gets a
 # public address.
+# It checks updates, a new port, replicas, a rollback without git, and the maintenance page.
 machines=(ops100)
 start_machines
 init_starter
