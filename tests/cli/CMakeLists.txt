@@ -39,6 +39,9 @@ herdc_cli_tests(
   dangerous_values
   debs
   deploy
+  deploy_files
+  deploy_images
+  deploy_record
   dockerfiles
   docs
   editors

@@ -5,7 +5,7 @@ runtime/ancestry has the rules that compare two checkouts.
 import re
 import shutil
 
-from deploy import IMAGES, History
+from fake_hosts import IMAGES, History
 from herdc import main
 
 

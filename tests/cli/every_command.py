@@ -7,7 +7,7 @@ import yaml
 import importing
 import logs
 from archives import BASE, docker_archive
-from deploy import Remote
+from fake_hosts import Remote
 from herdc import main
 
 TOOL = 'image tool { base = debian, labels { purpose = "tool" } }\n'

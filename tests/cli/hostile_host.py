@@ -7,7 +7,7 @@ import shutil
 import stat
 import tempfile
 
-from deploy import History
+from fake_hosts import History
 from herdc import main
 from image_gate import MARATHON
 

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 
 from archives import BASE, Layout, docker_archive, tar
-from deploy import Remote
+from fake_hosts import Remote
 from herdc import main
 
 IMAGE = 'image web { base = debian, labels { version = "1" } }\n'

@@ -3,7 +3,7 @@ import json
 import re
 import shutil
 
-from deploy import History, Remote
+from fake_hosts import History, Remote
 from herdc import ROOT, Case, main
 
 

@@ -3,7 +3,7 @@ import json
 import re
 import subprocess
 
-from deploy import Remote
+from fake_hosts import Remote
 from herdc import HERDC, main
 
 PROXY = """\

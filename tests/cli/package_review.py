@@ -3,7 +3,7 @@ import json
 import shutil
 import subprocess
 
-from deploy import Remote
+from fake_hosts import Remote
 from git_workflow import GIT_ENVIRONMENT
 from herdc import main
 

@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import textwrap
 
-import deploy
+import fake_hosts
 from herdc import ROOT, main
 
 SOURCE = """\
@@ -19,7 +19,7 @@ service api { image = debian, on = ops, memory = 64MiB, cpus = 0.1, args = ["api
 FILE = "herd.secrets.yml"
 
 
-class Project(deploy.Remote):
+class Project(fake_hosts.Remote):
     def setUp(self):
         super().setUp()
         self.variables["XDG_CONFIG_HOME"] = f"{self.state}/config"

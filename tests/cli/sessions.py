@@ -1,6 +1,6 @@
 """Tests what `herdc exec`, `logs` and `run` give to a host, and what they let it print."""
 import logs
-from deploy import Remote
+from fake_hosts import Remote
 from herdc import main
 
 JOB = 'job report { image = debian, on = "ops1", schedule = "manual", args = ["true"] }\n'

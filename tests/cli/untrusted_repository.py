@@ -7,7 +7,7 @@ import subprocess
 import sys
 import threading
 
-from deploy import Remote
+from fake_hosts import Remote
 from git_workflow import GIT_ENVIRONMENT
 from herdc import ROOT, main
 

@@ -1,0 +1,150 @@
+"""Tests that `herdc deploy` checks a change against the hosts' record of the last deployment."""
+import hashlib
+import json
+import shutil
+
+from fake_hosts import Remote
+from herdc import main
+
+
+class Record(Remote):
+    """The project has no git history, so only the hosts know what was deployed."""
+
+    def database(self, fields='on = ops.hosts[0]'):
+        self.source(more='volume rows { host_path = "/srv/rows" }\n'
+                         f'service db {{ image = debian, memory = 64MiB, cpus = 0.1, mounts {{ "/data" = rows }}, '
+                         f'{fields} }}\n')
+        self.deploy()
+
+    def assert_guarded(self, message):
+        error = self.deploy("--prune", "--skip-check", "db=HERD7036", "--allow-data-change", "other", code=1).err
+        self.assertIn(message, error)
+        self.assertIn("--allow-data-change rows", error)
+        self.assert_no_change()
+
+    def test_new_first_host_does_not_take_the_database(self):
+        self.database()
+        self.replace("ops[1..2]", "ops[0..2]")
+        self.replace("10.0.0.\\(host.number)", '10.0.0.\\(if host.number == 0 then 9 else host.number)')
+        self.assert_guarded("HERD7036")
+        self.deploy("--only", "site")
+        self.assert_guarded("db would start on ops0 without its data on ops1")
+        self.deploy("--allow-data-change", "rows")
+        self.assertIn("No changes.", self.deploy().out)
+
+    def test_host_with_the_data_has_left_the_source(self):
+        self.database()
+        self.replace("ops[1..2]", "ops2")
+        self.assert_guarded("without its data on ops1")
+
+    def test_host_with_the_data_is_another_machine(self):
+        self.database()
+        shutil.rmtree(self.state / "hosts/10.0.0.1")
+        self.deploy("--only", "site")
+        self.assert_guarded("ops1 is another machine now")
+
+    def test_move_in_two_steps(self):
+        self.database("on = ops.hosts")
+        self.replace("ops.hosts", '"ops2"')
+        self.assert_guarded("HERD7036")
+
+    def test_successor_on_another_host(self):
+        self.database()
+        for old, new in ("service db", "service pg"), ('"/data"', '"/var/lib/pg"'), ("hosts[0]", "hosts[1]"):
+            self.replace(old, new)
+        self.assert_guarded("HERD7036")
+
+    def test_limit_to_a_new_host_does_not_hide_the_record(self):
+        self.database('on = "ops1"')
+        self.replace('on = "ops1" }', 'on = app }\nmachines app { hosts = "app3", address = "10.0.0.3" }')
+        self.assertIn("without its data on ops1", self.deploy("--limit", "app3", code=1).err)
+
+    def test_undeployed_change_can_be_undone(self):
+        self.database()
+        self.replace("/srv/rows", "/srv/other")
+        self.deploy("--only", "site")
+        self.assert_guarded("HERD7036")
+        self.replace("/srv/other", "/srv/rows")
+        self.deploy()
+
+    def test_data_is_left_behind_once(self):
+        self.database('on = "ops1"')
+        self.replace('"/srv/rows"', '"/srv/new", previous { at = ["ops1:/srv/rows"], data = "leave" }')
+        self.deploy()
+        self.assertIn("--abandon=/srv/rows", str(self.calls("probe")))
+        self.replace("/srv/new", "/srv/newer")
+        self.assert_guarded("HERD7036")
+        self.assertNotIn("--abandon", str(self.calls("probe")))
+
+    def test_first_deployment_with_a_move_from_an_unknown_host(self):
+        self.source(more='volume rows { host_path = "/srv/a", previous { at = ["gone:/srv/a"], data = "move" } }\n')
+        self.replace("on = ops", 'on = "ops1", mounts { "/data" = rows }')
+        self.assertIn("pass `--allow-data-change rows` once", self.deploy(code=1).err)
+        self.assertEqual(self.calls("update"), [])
+        self.deploy("--allow-data-change", "rows")
+        self.assertIn("No changes.", self.deploy().out)
+
+        shutil.rmtree(self.state / "hosts")
+        self.replace("previous {", 'previous if environment.name == "production" {')
+        self.deploy()
+
+    def test_suppression_reaches_its_script_once(self):
+        self.database('on = "ops1"')
+        self.replace('on = "ops1" }', 'on = "ops1", allow HERD7053 because "the password was changed" }')
+        for expected in 1, 0:
+            self.deploy()
+            self.assertEqual(str(self.calls("probe")).count("--allow-init-change"), expected)
+
+    def test_other_plan_checks_run(self):
+        self.source(
+            more="service ring { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")
+        self.deploy()
+        shutil.rmtree(self.directory / "generated")
+        self.write("herd.lock", json.dumps({**self.locked(), "ordinals": {"demo": {"ring": {"ops1": 2, "ops2": 1}}}}))
+        self.assertIn("error[HERD7030]", self.deploy(code=1).err)
+        self.assert_no_change()
+        self.assertIn("--skip-check ring=HERD7030", self.deploy("--skip-check", "site=HERD7030", code=1).err)
+        self.deploy("--skip-check", "ring=HERD7030")
+
+
+class Records(Remote):
+    """The database is on ops1, and is about to move to ops2 without its data."""
+
+    def setUp(self):
+        super().setUp()
+        self.source(more='volume rows { host_path = "/srv/rows" }\nservice db { image = debian, on = "ops1", '
+                         'memory = 64MiB, cpus = 0.1, mounts { "/data" = rows } }\n')
+        self.deploy()
+        self.replace('on = "ops1"', 'on = "ops2"')
+
+    def assert_refused(self, *words, message="--allow-data-change rows"):
+        result = self.herdc("deploy", "--yes", *words, **self.variables)
+        self.assert_code(result, 1)
+        self.assertIn(message, result.err)
+        self.assertFalse((self.state / "hosts/10.0.0.2/running/db").exists())
+
+    def test_a_host_outside_the_limit_has_the_data_but_no_record(self):
+        for path in self.state.glob("hosts/*/record"):
+            path.unlink()
+        self.assert_refused("--limit", "ops2")
+        self.replace("service db", "service store")
+        self.assert_refused("--prune")
+
+    def test_the_playbook_has_deployed_since(self):
+        self.record_as_the_playbook()
+        self.replace("ops[1..2]", "ops[2..2]")
+        self.assert_refused()
+
+    def test_another_host_forges_a_newer_record(self):
+        body = '{"versions": [], "data": []}'
+        (self.state / "hosts/10.0.1.1/record").write_text(
+            f"4294967295 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+        self.replace("ops[1..2]", "ops[2..2]")
+        self.assert_refused()
+
+    def test_nothing_is_selected(self):
+        self.assert_refused("--only", "db", "--limit", "edge", message="none of the selected hosts can deploy db")
+
+
+if __name__ == "__main__":
+    main()
