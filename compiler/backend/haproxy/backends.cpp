@@ -50,8 +50,9 @@ void add_rate_limit(Lines& all, const Proxy& proxy, const Route& route) {
                         config_time(*limit.per()), counter),
             limit.per().span());
   if (route.http && !proxy.trusted_proxies.empty()) {
-    // If that is no address, the next rule counts the request for its sender.
-    lines.add("  http-request track-sc0 var(txn.client)", proxy.trusted_proxies_span);
+    // `ipmask` parses the string; the table would accept only the notation of IPv6. If the string is no
+    // address, the next rule counts the request for its sender.
+    lines.add("  http-request track-sc0 var(txn.client),ipmask(32,128)", proxy.trusted_proxies_span);
   }
   lines.add(route.http ? "  http-request track-sc0 src" : "  tcp-request content track-sc0 src");
   lines.add(fmt::format("  {} if {{ sc_{}(0) gt {} }}",
