@@ -1,4 +1,5 @@
 """Runs a proxy as its container would, with the image's start script and private directories."""
+import contextlib
 import os
 import shutil
 import signal
@@ -46,7 +47,7 @@ class Proxy:
         (self.run / "loaded").unlink(missing_ok=True)
         with self.log.open("a") as log:
             self.process = subprocess.Popen(["/usr/local/bin/haproxy-start"], env=self.environment, stdout=log,
-                                            stderr=log)
+                                            stderr=log, start_new_session=True)
         until(15, f"{self.name} starts; {self.log}", lambda: self.process.poll() is None and (
             self.run / "loaded").exists())
 
@@ -65,6 +66,8 @@ class Proxy:
         start = time.monotonic()
         self.process.send_signal(signal.SIGTERM)
         code = self.process.wait(timeout=30)
+        with contextlib.suppress(ProcessLookupError):  # as in a container, no process outlives the first
+            os.killpg(self.process.pid, signal.SIGKILL)
         assert code == 0, f"{self.name} exited with status {code}"
         return time.monotonic() - start
 
