@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with the harness
 # Measures `herdc deploy` with 200 hosts. They are addresses of one server with a real sshd and sudo, on which a stub
 # replaces machines/deploy.sh.
 machines=(ops100)

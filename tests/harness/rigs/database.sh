@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # variables are shared with run.sh and the scenarios
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
 # Starts the machines for examples/database, which becomes the project. ops130 keeps the backups.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
 start_machines

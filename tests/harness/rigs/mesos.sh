@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2016,SC2034,SC2154 # inner shells expand variables, and others are shared with the scenarios
-# Machines for the real ClusterD, Marathon and Chronos. The vendors' images are replaced by fakes: Debian 12 with Java 8,
+# Machines for the real ClusterD, Marathon and Chronos. The vendors' images are fakes: Debian 12 with Java 8,
 # ClusterD's libmesos and the program. No package registry has the programs, so these variables hold their paths:
 #
 #   HERDC_CLUSTERD  A package `aventer-mesos` of ClusterD 1.11.0-0.9.0 for Debian 12. For Marathon and Chronos, its

@@ -104,6 +104,7 @@ echo "\$*" >>/root/calls
 exec $docker "\$@"
 END
 chmod +x "$home/bin/docker"
+# shellcheck disable=SC2016 # the inner shell expands it
 with_login() { on workstation bash -c 'LOGIN=$(</root/login) exec "$@"' - "$@"; }
 
 # check_build COMMAND...: builds `private` with a new value, and searches the results.
