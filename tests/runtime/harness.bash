@@ -208,32 +208,21 @@ run_row() (
 
 # --- Assertions ---
 
+# shellcheck source=tests/harness/assertions.sh
+source "$repository/tests/harness/assertions.sh"
+
 # fail MESSAGE: also shows the last run.
 fail() {
   printf '%s\n' "$*" "--- last run (status ${status-none}): ${last_run-}" "${output-}" >&2
   return 1
 }
 
-# assert_equal ACTUAL EXPECTED
-assert_equal() { [[ $1 == "$2" ]] || fail "expected: $2"$'\n'"but got:  $1"; }
-
 assert_status() { [[ $status == "$1" ]] || fail "expected status $1"; }
-
-# assert_output TEXT...: each occurs in the standard output or error.
-assert_output() {
-  local text
-  for text in "$@"; do
-    [[ $output == *"$text"* ]] || fail "expected in the output: $text" || return
-  done
-}
-
-# refute_output TEXT
-refute_output() { [[ $output != *"$1"* ]] || fail "not expected in the output: $1"; }
 
 # assert_file PATH TEXT: ignores final newlines.
 assert_file() {
   [[ -f $1 ]] || fail "missing file: $1" || return
-  assert_equal "$(<"$1")" "$2"
+  assert_equal "$2" "$(<"$1")"
 }
 
 # refute_file PATH
@@ -257,4 +246,4 @@ assert_called() { [[ -n $(calls "$1") ]] || fail "expected a call: $1"$'\n'"$(ca
 refute_called() { [[ -z $(calls "$1") ]] || fail "unexpected call: $(calls "$1")"; }
 
 # assert_containers [NAME:STATE:RESTART_POLICY:IMAGE...]: these are all containers, the oldest first.
-assert_containers() { assert_equal "$(docker fake summary)" "$*"; }
+assert_containers() { assert_equal "$*" "$(docker fake summary)"; }

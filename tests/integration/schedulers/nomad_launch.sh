@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs nomad/launch.sh against a real Nomad with TLS and ACLs, and inspects the running containers.
+# It checks hostile strings, secrets, updates, rollbacks, each kind of job, volumes and pruning.
 # shellcheck disable=SC2016 # many strings here contain a literal `$`
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
@@ -61,7 +62,6 @@ declare_only() {
   cat "$integration/schedulers/nomad/cluster.herd" - >cluster.herd
   compile
 }
-same() { [[ $1 == "$2" ]] || fail "$3: got '$1', expected '$2'"; }
 tasks() {
   api "/v1/job/$1/allocations" '[.[] | select(.ClientStatus == "running" and .DesiredStatus == "run").ID] | sort | .[]'
 }

@@ -1,4 +1,5 @@
 """Runs a proxy as its container would, with the image's start script and private directories."""
+import contextlib
 import os
 import shutil
 import signal
@@ -6,15 +7,21 @@ import subprocess
 import time
 from pathlib import Path
 
-from client import check, until
+from client import until
 
 STOP_SECONDS = 15  # after which the start script closes the remaining connections
+
+
+def install_scripts(work):
+    """Installs the scripts of the image in the generated directory on this virtual host."""
+    subprocess.run([Path(__file__).with_name("install.sh"), work / "tree"], check=True)
 
 
 class Proxy:
     def __init__(self, name, work, secrets=()):
         self.name = name
-        self.tree = Path(work) / "tree" / "haproxy"
+        self.work = Path(work)
+        self.tree = self.work / "tree" / "haproxy"
         self.root = Path("/run/proxies") / name
         self.config, self.run, self.data = (self.root / part for part in ("config", "run", "data"))
         self.secrets = Path("/run/secrets")  # the path in the configuration
@@ -27,7 +34,7 @@ class Proxy:
         for secret, file in dict(secrets).items():
             shutil.copy(file, self.secrets / secret)
         self.file = self.config / f"{name}.cfg"
-        self.log = Path(work) / f"{name}.log"
+        self.log = self.work / f"{name}.log"
         self.process = None
 
     @property
@@ -40,7 +47,7 @@ class Proxy:
         (self.run / "loaded").unlink(missing_ok=True)
         with self.log.open("a") as log:
             self.process = subprocess.Popen(["/usr/local/bin/haproxy-start"], env=self.environment, stdout=log,
-                                            stderr=log)
+                                            stderr=log, start_new_session=True)
         until(15, f"{self.name} starts; {self.log}", lambda: self.process.poll() is None and (
             self.run / "loaded").exists())
 
@@ -59,5 +66,14 @@ class Proxy:
         start = time.monotonic()
         self.process.send_signal(signal.SIGTERM)
         code = self.process.wait(timeout=30)
-        check(code == 0, f"{self.name} exited with status {code}")
+        with contextlib.suppress(ProcessLookupError):  # as in a container, no process outlives the first
+            os.killpg(self.process.pid, signal.SIGKILL)
+        assert code == 0, f"{self.name} exited with status {code}"
         return time.monotonic() - start
+
+    def close(self):
+        """Stops the proxy if it runs, and deletes its files, so that another test can use its name."""
+        if self.process and self.process.poll() is None:
+            self.stop()
+        shutil.rmtree(self.root)
+        self.log.unlink(missing_ok=True)
