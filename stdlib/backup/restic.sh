@@ -21,6 +21,7 @@ source /usr/local/lib/backup/repository.sh
 # herdc's marker identifies a disk, and must not move to another one with the data.
 readonly marker='.herd-volume*'
 readonly staging=/data/.herd-volume.restore
+readonly max_copy_attempts=30
 
 # Directories do not count, because a program that has lost its data creates them again.
 is_empty() { # DIRECTORY
@@ -40,6 +41,34 @@ latest_backup_has_files() {
 # Tests whether the host reports a loss of the volume's files. It cannot see those of a volume with a driver.
 is_watched_by_host() { [[ -v HERD_EMPTIED_VOLUMES ]]; }
 
+# Prints the checksum of each manifest, in which Valkey and Redis 7 list the files of their log.
+describe_manifests() { find /data -maxdepth 2 -ignore_readdir_race -type f -name '*.aof.manifest' -exec cksum {} +; }
+
+# Copies the volume to /scratch/data. A rewrite of the log replaces its files, and could do so during every upload.
+# While the manifest stays the same, the server only appends to the last file, and it accepts a truncated one.
+# Source: "Backing up AOF persistence" in https://valkey.io/topics/persistence/
+copy_between_rewrites() {
+  local attempt before
+  mkdir -p /scratch
+  for ((attempt = 0; attempt < max_copy_attempts; ++attempt)); do
+    rm -rf /scratch/data
+    before=$(describe_manifests)
+    if cp --archive /data /scratch/ && [[ $(describe_manifests) == "$before" ]]; then
+      return 0
+    fi
+    echo "the copy is incomplete; trying again"
+    sleep 1
+  done
+  die "cannot copy the volume: Docker's disk is full, or the server has rewritten its log during each attempt"
+}
+
+save_copy() { # FLAG...
+  trap 'rm -rf /scratch/data' EXIT
+  copy_between_rewrites
+  cd /scratch
+  save --exclude="/scratch/data/$marker" "$@" data # the relative path becomes /data in the snapshot
+}
+
 back_up() { # FLAG...
   # Otherwise, the backups of a volume that has lost its data would replace the good ones.
   if is_empty /data && [[ -z $starts_over ]]; then
@@ -50,7 +79,11 @@ back_up() { # FLAG...
     echo "the volume is empty, so there is nothing to back up"
     return 0
   fi
-  save --exclude="/data/$marker" "$@" /data
+  if [[ -n $(describe_manifests) ]]; then
+    save_copy "$@"
+  else
+    save --exclude="/data/$marker" "$@" /data
+  fi
 }
 
 restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
