@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:f402eee25e28e78c9aeb762fb2ce833c
+    registry.example.com:5000/postgres:fddf02acc42920395c24c125a1bda309
   )
   host_names=(
     ops1:10.0.0.1
