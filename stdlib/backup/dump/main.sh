@@ -4,7 +4,8 @@
 # the paths of its volumes, separated by colons.
 #
 #   main.sh backup [--start-over]     Back up a dump, and delete the expired backups. --start-over accepts that the
-#                                     server has lost its tables, or that the earlier backups are gone.
+#                                     server has lost its tables, that a restore has failed, or that the earlier
+#                                     backups are gone.
 #   main.sh first                     Do that unless there is a backup
 #   main.sh test [SERVER_FLAG...]     Load the latest backup into a temporary server
 #   main.sh restore [ID] [--replace]  Load a backup into the server, which must have no tables without --replace
@@ -27,6 +28,7 @@ export PATH=/tools/bin:$PATH SSL_CERT_FILE=/tools/ca-certificates.crt
 source /tools/dump/repository.sh
 
 readonly start_seconds=300
+readonly unfinished_restore=/runs/unfinished-restore # exists while the server may have only a part of a dump
 
 # setting NAME...: prints the first of these variables that is not empty, or the file in its variant NAME_FILE.
 setting() {
@@ -53,8 +55,17 @@ await_server() {
   done
 }
 
+# Keeps a part of a dump from becoming the latest backup, which the next restore would load.
+require_finished_restore() {
+  [[ ! -e $unfinished_restore || -n $starts_over ]] ||
+    die "a restore has failed, so $BACKUP_SERVER may have only a part of its data; run" \
+      "\`herdc run $BACKUP_NAME-restore -- --replace\`, or accept that with \`herdc run $BACKUP_NAME -- --start-over\`"
+  rm -f "$unfinished_restore"
+}
+
 back_up() {
   local previous start
+  require_finished_restore
   log_in "$BACKUP_SERVER"
   await_server
   start=$(date -u '+%F %T') # the dump lacks what is written after its start
@@ -117,6 +128,7 @@ recover() { # SERVER_FLAG...
   log_in 127.0.0.1
   await_server "$server"
   load "$id"
+  rm -f "$unfinished_restore"
   raise_generation "$id"
   kill "$server"
   wait "$server"
@@ -137,7 +149,10 @@ restore() { # [ID] [--replace]
     die "$BACKUP_SERVER has tables; to replace its databases, stop its clients and run" \
       "\`herdc run $BACKUP_NAME-restore -- $id --replace\`"
   id=$(resolve_backup "$id")
+  touch "$unfinished_restore"
+  sync /runs
   load "$id"
+  rm "$unfinished_restore"
   raise_generation "$id" # not earlier, because that makes it the latest backup
 }
 

@@ -47,4 +47,4 @@ for service in db maria; do
   "in_$service" "CREATE TABLE notes (note text); INSERT INTO notes VALUES ('precious')"
 done
 
-sections passwords versions backups conversion leaving
+sections passwords versions failed-restore backups conversion leaving
