@@ -63,6 +63,7 @@ RuleFunction check_recorded_settings;
 RuleFunction check_forgotten_requires_mount;
 RuleFunction check_requires_mount;
 RuleFunction check_backups;
+RuleFunction check_copied_databases;
 RuleFunction check_balanced_state;
 RuleFunction check_shared_storage;
 

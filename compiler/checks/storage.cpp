@@ -8,6 +8,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/build_options.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
 #include "compiler/model/topology/ensemble.h"
@@ -169,6 +170,32 @@ std::vector<DataDirectory> data_directories(const Model& model, Workload workloa
     if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(image, *file, directories);
   }
   return directories;
+}
+
+/// Returns whether `service` keeps a database in `volume` that a copy of its changing files would corrupt.
+/// `std.backup.files` copies the logs of Redis and Valkey consistently.
+bool has_database_in(const Model& model, ServiceView service, DeclId volume) {
+  if (model::job_of(model, service) || !model::is_database(model, *service)) return false;
+  auto directories = data_directories(model, Workload(*service));
+  if (const auto official = model::official_database(model, *service)) {
+    const auto& facts = *official->facts;
+    if (facts.may_be_cache) return false;
+    const auto moved = model::AnyView(service.env()[facts.data_variable]).text();
+    directories.push_back({moved ? *moved : facts.data_path, official->span});
+  }
+  for (const auto& [target, mount] : service.mounts()) {
+    if (*mount.volume() != volume) continue;
+    for (const auto& directory : directories) {
+      if (is_within(directory.path, target) || is_within(target, directory.path)) return true;
+    }
+  }
+  return false;
+}
+
+/// Returns whether the image of `job` is `std.backup.restic`, or is built on it.
+bool runs_restic(const Model& model, ServiceView job) {
+  const auto is_restic = [&](DeclId image) { return model[image].library && model[image].name == "restic"; };
+  return std::ranges::any_of(model::image_lineage(model, *job), is_restic);
 }
 
 // Data that is split between instances
@@ -360,6 +387,24 @@ void check_backups(const Model& model, DiagnosticSink& sink) {
                   "the service in the `backs_up` of a scheduled job"
                 : "set the `backup` of its component, or list the service in the `backs_up` of a "
                   "scheduled job");
+  }
+}
+
+/// A copy of a running database mixes several moments. Its test passes, because it only verifies the copy.
+void check_copied_databases(const Model& model, DiagnosticSink& sink) {
+  for (const auto runner : all<ServiceView>(model)) {
+    const auto job = model::job_of(model, runner);
+    if (!job || !runs_restic(model, runner)) continue;
+    const auto& backup = job->owner.valid() ? model[job->owner] : *job;
+    for (const auto volume : job.restores()) {
+      for (const auto service : all<ServiceView>(model)) {
+        if (!has_database_in(model, service, *volume)) continue;
+        const auto mark = sink.mark();
+        sink.report(catalog::copied_database_files, backup.span, backup.path, service->path)
+            .with_hint("use the `backup` of `std.postgres`, `std.backup.dump`, or the database's own tool");
+        model::attach_owner(backup, mark, sink);
+      }
+    }
   }
 }
 

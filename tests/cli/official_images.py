@@ -136,6 +136,14 @@ service db {{ image = {image}, on = {on}, memory = 1GiB, cpus = 1, {fields} }}
                     job db-backup from std.backup.dump { of = db, to = disk }"""
         self.assertNotIn("HERD", self.findings('"postgres:17"', more=backup))
 
+    def test_only_the_files_of_a_log_may_be_copied(self):
+        backup = """group disk from std.backup.destination { url = "/srv/backups", key = key }
+                    job copy from std.backup.files { of = db, source = data, to = disk }"""
+        for image, fields in [('"mysql:17"', 'mounts { "/var/lib/mysql" = data }'),
+                              ('"postgres:17"', MOUNT + ', env { PGDATA = "/data/pg" }')]:
+            self.assertIn("HERD4224", self.findings(image, fields, more=backup))
+        self.assertNotIn("error", self.findings('"redis:17"', more=backup))
+
 
 if __name__ == "__main__":
     main()
