@@ -74,7 +74,7 @@ start_dockerd() {
   prepare_as 0 --dry-run --json
   assert_equal "$stdout" '{"kind":"setup","resource":"ops","action":"keep"}'
   assert_equal "$stderr" 'ops1: keep'
-  assert_equal "$(calls 'docker *')" 'docker info --format {{.LiveRestoreEnabled}}'
+  assert_equal "$(calls 'docker *')" "$(printf 'docker info --format {{.%s}}\n' LiveRestoreEnabled DockerRootDir)"
 
   run_bash prepare/firewall 'set_host ops1; first_name=shop; activate_firewall() { :; }; prepare_firewall'
   assert_output 'allow_from of the agent: all'
@@ -343,6 +343,23 @@ check_grub() { # BEFORE STATUS_OF_UPDATE_GRUB STATUS COMMAND_LINE
     GRUB_CMDLINE_LINUX='quiet'         | 0 | 0 | quiet cgroup_enable=memory swapaccount=1
     GRUB_CMDLINE_LINUX=quiet           | 1 | 1 | quiet
 END
+}
+
+@test "Docker requires the disk of its directory, unless that is the root file system" {
+  local drop_in=$units/docker.service.d/herd.conf
+  mkdir -p "$HERD_ROOT"/{run/systemd/system,disk/100%}
+  docker fake info DockerRootDir "$HERD_ROOT/disk/100%"
+  write_prepare
+  stub findmnt 'echo /'
+  prepare_as 0
+  refute_file "$drop_in"
+
+  stub findmnt 'echo /disk'
+  prepare_as 0
+  grep -qxF "RequiresMountsFor=\"$HERD_ROOT/disk/100%%\"" "$drop_in"
+  assert_called 'systemctl daemon-reload'
+  prepare_as 0
+  refute_output 'Docker requires'
 }
 
 @test "the boot unit gets HERD_HOST only while that differs from the host name" {
