@@ -79,7 +79,18 @@ def with_alerts(evaluator_host, **hosts):
     return case(None, resources, {"herd_cluster": cluster}, **hosts)
 
 
+def failed_run(resources, launched, recorded):
+    """A run that may leave the data of the app db behind, and fails. `recorded` are the locations afterwards."""
+    variables = {"herd_allow_data_change": "data", "herd_launched": launched, "recorded": recorded}
+    return case("stopped because of the error", resources, variables, a=knows_apps(app_data("old")))
+
+
 CASES = {
+    "failure before a launch": failed_run([app_data("new")], launched=[], recorded=["old:db/data"]),
+    "failure after a launch": failed_run([app_data("new")], launched=["db"], recorded=["new:db/data"]),
+    "failure before a service": failed_run([db("a")], launched=[], recorded=["old:db/data"]),
+    "failure of a new app": failed_run([app_data("new", "web", "files")], launched=[],
+                                       recorded=["old:db/data", "new:web/files"]),
     "alerts excluded": with_alerts("a", b=host(RUNS_EXPORTER), c=host()),
     "alerts selected": with_alerts("a", a=host(RUNS_EXPORTER), b=host()),
     "first deployment": case(None, [db("a")], a=host()),
@@ -164,7 +175,7 @@ PLAYBOOK = """
 
 - hosts: eviction,alerts_*
   gather_facts: false
-  vars:
+  vars: &finished
     herd_updated: false
     herd_inventory: { record_keepers: [a, b] }
     herd_targets: []
@@ -182,6 +193,17 @@ PLAYBOOK = """
       when: inventory_hostname == 'eviction'
       vars:
         expected: { a: [new, old], b: [new], c: [new], r: [z] }
+
+- hosts: failure_*
+  gather_facts: false
+  vars: *finished
+  tasks:
+    - block:
+        - import_role: { name: herd, tasks_from: finish }
+          vars: { herd_has_failed: true, herd_is_first: false }
+      always:
+        - assert:
+            that: (herd_next_record.body | from_json).app_data | map(attribute='location') | list == recorded
 """
 
 
@@ -204,6 +226,7 @@ def inventory():
             "herd_selected": [key, *one["hosts"]],
             "herd_connected": list(one["hosts"]),
             "herd_unreachable": [],
+            "herd_launched": [],
             **one["variables"],
         }
     shared = {name: {"herd_examined": {}, "herd_secret_names": ["new"]} for name in "abc"}
