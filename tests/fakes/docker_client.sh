@@ -141,6 +141,10 @@ inspect_image() {
       printf 'id %s\nuser %s\nhas_check %s\n%s' "$image" "$REPLY" "${db[$image.has_check]-}" "${db[$image.lines]-}"
       urlquery "${db[$image.digests]-}"
       printf 'size %s\ndigests %s\n' "${db[$image.size]:-1000}" "$REPLY"
+      if [[ -n ${db[$image.volumes]-} ]]; then
+        urlquery "${db[$image.volumes]// /$'\n'}"$'\n'
+        echo "volumes $REPLY"
+      fi
       ;;
     '{{.Id}}' | '{{.ID}}') echo "$image" ;;
     *RootFS.Layers*) echo "=${db[$image.layers]-}" ;;

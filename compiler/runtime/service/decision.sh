@@ -125,6 +125,8 @@ require_safe_start() {
   require_identity_support
   if exists "$service"; then
     require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
+  else
+    require_no_former_name
   fi
   require_same_data_version
   require_same_init_env

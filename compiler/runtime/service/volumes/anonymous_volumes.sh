@@ -67,10 +67,10 @@ read_anonymous_mounts() {
   done
 }
 
-# read_anonymous_record NAMES: fills an associative array, by target, from the record.
+# read_anonymous_record NAMES [SERVICE]: fills an associative array, by target, from the record.
 read_anonymous_record() {
   local -n recorded_at=$1
-  local file=${path_of[anonymous_volumes]/<service>/$service} name target
+  local file=${path_of[anonymous_volumes]/<service>/${2:-$service}} name target
   [[ -f $file ]] || return 0
   while read -r name target; do
     if ! is_anonymous "$name" || [[ -z $target ]]; then

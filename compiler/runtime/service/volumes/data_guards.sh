@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
-import common/lists common/messages common/paths docker/containers docker/images host/data host/inventory host/removal
-import host/storage host/volume_states service/container/containers service/container/definition
-import service/container/description service/container/image service/container/options service/container/settings
-import service/inputs/inputs service/inputs/secrets service/volumes/anonymous_volumes service/volumes/contents
-import service/volumes/markers service/volumes/volumes
+import common/lists common/messages common/paths docker/containers docker/images docker/volumes host/data host/inventory
+import host/records host/removal host/storage host/volume_states service/container/containers
+import service/container/definition service/container/description service/container/image service/container/options
+import service/container/settings service/inputs/inputs service/inputs/secrets service/volumes/anonymous_volumes
+import service/volumes/contents service/volumes/markers service/volumes/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -155,6 +155,39 @@ find_replaced_container() {
   exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
 }
 
+# Exits if a new service may be a renamed one, whose anonymous volumes it would not receive. Does nothing while the
+# image is not on this host.
+require_no_former_name() {
+  local file former
+  [[ ! -e ${path_of[anonymous_volumes]/<service>/$service} && -z ${options[moving]} ]] || return 0
+  for file in "${path_of[anonymous_volumes]%/*}"/*; do
+    former=${file##*/}
+    if [[ ! -e $generated_directory/core/$former.sh ]]; then
+      require_no_anonymous_data "$former"
+    fi
+  done
+}
+
+# require_no_anonymous_data FORMER: exits if that service has data where this one would get a new anonymous volume.
+require_no_anonymous_data() {
+  local former=$1 target name
+  local -a targets
+  local -A names=()
+  mapfile -t targets <<<"${image_details[$image_id.volumes]-}"
+  read_anonymous_record names "$former"
+  for target in "${!names[@]}"; do
+    name=${names[$target]}
+    is_listed "$target" "${targets[@]%/}" || continue
+    if is_mount_point "$target" || is_listed "$target" "${allowed_volumes[@]}" || has_state "$name" old; then
+      continue
+    elif inspect_volumes "$name" && has_files "$name"; then
+      die "$could_not_run" "$service would start with an empty $target, where the former service $former has data in" \
+        "the Docker volume $name; nothing was changed. To rename $former, first move that data to a declared volume." \
+        "If $service does not need it, use $(quoted "--allow-data-change=$target")"
+    fi
+  done
+}
+
 # --- Other writers ---
 
 # running_strangers ARRAY_NAME: fills an array with the containers from outside the deployment that could write to the
@@ -233,16 +266,58 @@ find_initialized_container() {
   return 1
 }
 
-# Exits if the new image differs from that of the present container in one of `data_versions`. Does nothing while the
-# image is not on this host.
+# record_data_versions ID: records the `data_versions` of the service's inspected container, which may be removed.
+record_data_versions() {
+  local id=$1 name value
+  local -a lines=()
+  for name in "${data_versions[@]%% *}"; do
+    value=${container[$id.env.$name]-}
+    lines+=("$name ${value%%$'\n'*}")
+  done
+  update_record "${path_of[data_versions]/<service>/$service}" "${lines[@]}"
+}
+
+# read_data_versions ARRAY_NAME: fills an associative array, by variable, from the present container or else from the
+# record. Leaves it empty if there is no data, or if that container has the new image.
+read_data_versions() {
+  local -n version_in=$1
+  local file=${path_of[data_versions]/<service>/$service} id name value
+  if find_initialized_container; then
+    id=$REPLY
+    [[ ${container[$id.image]} != "$image_id" ]] || return 0
+    for name in "${data_versions[@]%% *}"; do
+      version_in["$name"]=${container[$id.env.$name]-}
+    done
+  elif [[ -f $file ]] && ! exists "$service" && has_filled_volume; then
+    while read -r name value; do
+      version_in["$name"]=$value
+    done <"$file"
+  fi
+}
+
+# Tests whether the new container would find files in a volume that it writes to.
+has_filled_volume() {
+  local storage
+  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
+    if has_files "$storage"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Exits if the new image differs in one of `data_versions` from the one that has written the data. Does nothing while
+# the image is not on this host.
 require_same_data_version() {
-  local id entry name pattern subject present wanted
-  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] && find_initialized_container || return 0
-  id=$REPLY
-  [[ ${container[$id.image]} != "$image_id" ]] || return 0
+  local entry name pattern subject present wanted
+  local -A written=()
+  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] || return 0
+  [[ -z ${options[allow_init_change]} ]] || return 0
+  read_data_versions written
+  ((${#written[@]} > 0)) || return 0
   for entry in "${data_versions[@]}"; do
     read -r name pattern subject <<<"$entry"
-    present=${container[$id.env.$name]-} wanted=${image_details[$image_id.env.$name]-}
+    present=${written[$name]-} wanted=${image_details[$image_id.env.$name]-}
     if ! have_same_match "$pattern" "$present" "$wanted"; then
       die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
         "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
