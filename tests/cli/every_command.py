@@ -201,6 +201,17 @@ class Commands(Remote):
         self.assertEqual(self.hosts("run_deployed"), ["ops1", "ops2"])
         self.assertIn(" --restart=", " ".join(self.calls("run_deployed")[0]["arguments"]))
 
+    def test_restart_fails_if_it_breaks_a_check(self):
+        self.deploy()
+        check = {"kind": "check", "resource": "site", "name": "queue", "failed": True, "summary": "it has stalled"}
+        host = f"{self.state}/hosts/10.0.0.2"
+        self.write(f"{host}/broken.json", json.dumps({"reports": [check]}))
+        self.write(f"{host}/run_deployed.json", json.dumps({"shell": f"cp {host}/broken.json {host}/probe.json"}))
+        failure = "ops2: site: check `queue` failed: it has stalled"
+        self.assertIn(failure, self.run_command("restart", "site", "--wait", "1", code=1).err)
+        repeated = self.run_command("restart", "site")
+        self.assertIn(f"warning: {failure}", repeated.out + repeated.err)
+
     def test_run(self):
         self.source(more=JOB)
         self.run_command("run", "report")

@@ -62,6 +62,23 @@ TEST_CASE("a judgement tells new failures from earlier ones and from forecasts")
   CHECK(judge(shop.scope, shop.rows(), shop.rows()).may_improve());
 }
 
+TEST_CASE("maintenance fails only because of the failures that it has caused") {
+  JudgedShop shop;
+  const auto judgement = [&] { return judge_maintenance(shop.scope, shop.before, shop.rows()); };
+  shop.report("h1", "web", Report::Action::replace);
+  CHECK(judgement().problems.empty());
+
+  shop.fail_check("db", "archive");
+  shop.before = shop.rows();
+  shop.set_health("h1", "migrate", "failed");
+  CHECK(judgement().problems.size() == 2);
+  CHECK(judgement().has_passed());
+
+  shop.fail_check("db", "mount");
+  CHECK(!judgement().has_passed());
+  CHECK(judgement().may_improve());
+}
+
 TEST_CASE("a judgement covers the selection and its dependents") {
   JudgedShop shop;
   shop.scope.only = {"db"};

@@ -66,6 +66,15 @@ Examination::Examination(const Hosts& hosts, KnownHosts& known, const HostReport
   add_dependents(before_);
 }
 
+Examination::Examination(const Hosts& hosts, KnownHosts& known)
+    : hosts_(hosts),
+      selection_(scope_of_selection(hosts.scope)),
+      dependents_(scope_of_dependents(hosts, known)),
+      is_maintenance_(true),
+      before_(query_status(selected_hosts_)) {
+  add_dependents(before_);
+}
+
 /// Replaces the rows about the dependents, on which the probe of the selection does not report.
 void Examination::add_dependents(std::vector<StatusRow>& rows) const {
   if (dependents_.only.empty()) return;
@@ -95,7 +104,8 @@ std::optional<Judgement> Examination::judge_changed(const EventSink& emit) {
     add_dependents(after);
     if (was_interrupted()) return std::nullopt;
 
-    auto judgement = judge(hosts_.scope, before_, after);
+    auto judgement = is_maintenance_ ? judge_maintenance(hosts_.scope, before_, after)
+                                     : judge(hosts_.scope, before_, after);
     if (!judgement.may_improve() || Clock::now() >= deadline) return judgement;
     if (is_first) emit(Event::phase("Wait until all services and routes are healthy"));
     wait.set_activity(describe_recovery(judgement));

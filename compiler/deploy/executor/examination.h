@@ -14,6 +14,9 @@ class Examination {
   /// the dependents, also on the reachable hosts outside the scope.
   Examination(const Hosts& hosts, KnownHosts& known, const HostReports& reports);
 
+  /// Examines the selection and its dependents before maintenance, which `judge_maintenance` then judges.
+  Examination(const Hosts& hosts, KnownHosts& known);
+
   /// Judges a deployment that has changed nothing. Contacts no host.
   Judgement judge_unchanged() const;
 
@@ -32,6 +35,7 @@ class Examination {
   const Scope selection_;   ///< without the retired hosts and the overrides
   const Scope dependents_;  ///< its `only` is empty if there are none
   const Hosts selected_hosts_{hosts_, selection_};
+  const bool is_maintenance_ = false;
   std::vector<StatusRow> before_;
   std::mutex mutex_;  ///< guards the member below
   std::map<std::string, ReportAnswer> final_answers_;

@@ -106,7 +106,14 @@ class Session {
  private:
   using ProbeMode = HostClient::ProbeMode;
 
-  bool is_judged() const { return !request_.is_dry_run && !request_.maintenance; }
+  /// Returns whether the command ends with a judgement. Maintenance does if it starts containers.
+  bool is_judged() const {
+    if (request_.is_dry_run) return false;
+    if (!request_.maintenance) return true;
+    using enum Maintenance::Kind;
+    const auto kind = request_.maintenance->kind;
+    return !plan_.stages.empty() && (kind == restart || kind == start || kind == reboot || kind == reinstall);
+  }
 
   bool make_plan() { return request_.maintenance ? plan_change(*request_.maintenance) : plan_new_version(); }
 
@@ -185,7 +192,7 @@ class Session {
     if (request_.is_dry_run) return true;
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
     const auto renewals = lock_.keep_renewing();
-    if (is_judged()) examination_.emplace(hosts_, known_, survey_.reports());
+    if (is_judged()) begin_examination();
     if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
     if (!store_revision()) return false;
     ending_.has_applied = true;
@@ -201,6 +208,14 @@ class Session {
     auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;
+  }
+
+  void begin_examination() {
+    if (request_.maintenance) {
+      examination_.emplace(hosts_, known_);
+    } else {
+      examination_.emplace(hosts_, known_, survey_.reports());
+    }
   }
 
   void judge_result() {

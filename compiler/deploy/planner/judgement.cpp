@@ -168,4 +168,21 @@ Judgement judge(const Scope& scope, const std::vector<StatusRow>& before,
   return judgement;
 }
 
+Judgement judge_maintenance(const Scope& scope, const std::vector<StatusRow>& before,
+                            std::vector<StatusRow> after) {
+  Names jobs;
+  for (auto& row : after) {
+    row.needs_deployment = false;
+    if (row.is_job) jobs.insert(row.service);
+  }
+
+  auto judgement = judge(scope, before, after);
+  for (auto& problem : judgement.problems) {
+    const bool is_lost_run = jobs.contains(problem.service) && problem.identity == "health";
+    problem.is_warning |= !problem.is_new || is_lost_run;
+    problem.may_recover = true;  // a replica, for example, has to catch up after its downtime
+  }
+  return judgement;
+}
+
 }  // namespace herdc::deploy

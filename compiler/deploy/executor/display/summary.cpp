@@ -44,7 +44,11 @@ void Summary::say(std::string message, Words details) const {
 void Summary::show_maintenance() const {
   if (ending_.is_dry_run) return say("This was a dry run, so no host was changed.");
   if (plan_.stages.empty()) return say("No changes.");
-  if (ending_.has_succeeded) return say(fmt::format("Finished in {:.0f} s.", ending_.seconds));
+  if (ending_.has_succeeded) {
+    say(fmt::format("Finished in {:.0f} s.", ending_.seconds));
+    if (ending_.judgement) show_judgement();
+    return;
+  }
 
   auto state = describe_state();
   for (const auto& host : drained_hosts()) {
@@ -109,7 +113,10 @@ void Summary::show_judgement() const {
   if (!earlier_failures.empty()) {
     emit_(Event::error("these failures were there before this deployment:", earlier_failures));
   }
-  if (ending_.is_unhealthy()) {
+  if (!ending_.is_unhealthy()) return;
+  if (plan_.is_maintenance) {
+    say("The command is complete, but the cluster is unhealthy; see `herdc status`.");
+  } else {
     say("The deployment is complete, but the cluster is unhealthy. Nothing was rolled back; see `herdc "
         "status`.");
   }
