@@ -161,6 +161,25 @@ TEST_CASE("a new holder of a virtual IP address starts after the others know it"
   CHECK(next_round(plan.stages.back(), false).front().front()->host == "h2");
 }
 
+TEST_CASE("a new holder of a virtual IP address is refused if --limit excludes a present one") {
+  Shop shop;
+  shop.service("edge").virtual_address = "10.0.0.50";
+  shop.cluster.services.push_back({.name = "edge-address", .hosts = {"h1", "h2"}});
+  shop.report("h1", "edge-address", Report::Action::add);
+  shop.report("h2", "edge-address", Report::Action::reload);
+  Record record;
+  record.placements["edge-address"]["h2"] = {};
+  CHECK(shop.plan(record).refusals.empty());
+
+  shop.scope.hosts.erase("h2");
+  shop.reports.erase("h2");
+  CHECK_THAT(join(shop.plan(record).refusals, "\n"), ContainsSubstring("h1 and h2 could both hold"));
+  CHECK(shop.plan().refusals.empty());  // the first deployment
+
+  record.placements["edge-address"]["h1"] = {};  // it has only lost its container
+  CHECK(shop.plan(record).refusals.empty());
+}
+
 TEST_CASE("a host that --limit excludes does not count as a replica while the service leaves its data") {
   Shop shop;
   auto& database = shop.service("db");

@@ -360,6 +360,25 @@ void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
   }
 }
 
+/// Refuses to add a host to a virtual IP address without its present hosts. They would not send their
+/// advertisements to the new one, so two hosts would hold the address.
+void guard_virtual_address(const Deployment::Service& service, Draft& draft) {
+  const auto deployed = draft.record.placements.find(service.name);
+  if (!holds_address(draft.scope.cluster, service) || deployed == draft.record.placements.end()) return;
+  const auto is_known = [&](const std::string& host) { return deployed->second.contains(host); };
+  auto joining = hosts_with<UpdateService>(draft, service.name);
+  std::erase_if(joining, is_known);
+  if (joining.empty()) return;
+
+  for (const auto& host : service.hosts) {
+    if (!is_known(host) || draft.scope.hosts.contains(host)) continue;
+    draft.plan.refusals.push_back(
+        fmt::format("{0} and {1} could both hold the virtual IP address, because --limit excludes {1}; "
+                    "include {1}, or remove it from the proxy's `on` if it is down",
+                    joining.front(), host));
+  }
+}
+
 /// Appends the offer of a restore to a refusal about a host that does not answer.
 std::string with_restore_offer(const std::string& refusal, const Draft& draft, const std::string& host) {
   const auto offer = offer_restore(draft.scope.cluster, host);
@@ -644,6 +663,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
     guard_new_hosts(service, draft);
     if (draft.plan.refusals.size() == refusals) guard_former_hosts(service, draft);  // one refusal per cause
     guard_drained_hosts(service, draft);
+    guard_virtual_address(service, draft);
     guard_linked_services(service, draft);
   }
   guard_excluded_jobs(draft);
