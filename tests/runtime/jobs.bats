@@ -117,6 +117,27 @@ check_lost_script() { # WHAT_THE_RUN_DOES STATUS RESULT
 END
 }
 
+@test "a run keeps its files while deployments replace them" {
+  local version mounted
+  restore_host empty
+  write_file "$GENERATED/core/migrate/app.ini" first
+  write_job manual app:1 'config_files=(core/migrate/app.ini)'
+  job
+  docker fake set migrate state=running
+  exec {mounted}<"$state/config/migrate" # like a mount, this follows the directory
+  for version in second third; do
+    write_file "$GENERATED/core/migrate/app.ini" "$version"
+    job
+    assert_status 0
+    assert_file "$state/config/migrate/app.ini" "$version"
+    assert_file "/dev/fd/$mounted/app.ini" first
+  done
+
+  docker fake set migrate state=exited
+  job --run
+  refute_file "$state/config/migrate.run"
+}
+
 check_no_start() { # WORDS SETTINGS STATUS
   restore_host succeeded
   write_job manual "$1" "$2"

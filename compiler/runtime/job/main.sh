@@ -5,7 +5,7 @@ import job/decision job/definition job/guard job/outcomes job/results job/run jo
 import service/container/definition service/container/image service/container/options service/container/settings
 import service/inputs/copies service/inputs/inputs service/network/isolation service/network/network
 import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/begin service/exec
-import service/incoming service/print service/reports service/status
+import job/inputs service/incoming service/print service/reports service/status
 
 job_usage() {
   cat <<END
@@ -199,6 +199,9 @@ update_job_inputs() {
   if find_input_changes || [[ -z $desired_inputs && -e ${path_of[state]/<service>/$service} ]]; then
     prepare_network # for the validation of the files
     stage_inputs
+    if [[ $run_state == running ]]; then
+      detach_run_inputs
+    fi
     install_inputs
     commit_inputs
   fi

@@ -3,7 +3,7 @@
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
 import host/removal job/contents job/definition job/results service/container/containers service/container/definition
 import service/container/lock service/container/settings service/inputs/secrets service/network/isolation
-import service/volumes/data_guards service/create service/gate service/health
+import job/inputs service/volumes/data_guards service/create service/gate service/health
 
 run_lock='' # the file descriptor of the lock that is held during a run
 
@@ -102,6 +102,7 @@ finish_run() {
   if [[ $run_state == ended ]]; then
     record_run
   fi
+  remove_run_inputs
 }
 
 # wait_for_container ID: returns 124 once the job's timeout has passed, counted from the start of the container.

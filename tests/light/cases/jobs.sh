@@ -94,3 +94,33 @@ log "a new image runs the migration again"
 echo '# another image' >>"$source/web/serve.sh"
 deploy
 assert_equal "the migrations" "first broken slow slow slow" "$(runs migrate)"
+
+log "a run keeps its secret while a deployment replaces it"
+declare_in_project <<'END'
+secret key { command = ["echo", "old-key"] }
+
+job report {
+  image    = web-image
+  on       = "ops110"
+  schedule = "manual"
+  secrets  = [key]
+  mounts { "/runs" = reports }
+  args = ["sh", "-c", """
+    echo started >>/runs/log
+    until test -e /runs/go; do sleep 1; done
+    echo $(cat /run/secrets/key) >>/runs/log
+    """]
+}
+
+volume reports { host_path = "/srv/reports" }
+END
+deploy
+start job on ops110 /var/lib/herd/tree/e2e/core/report.sh --run
+report=$started
+wait_for 60 "the report to start" on ops110 test -s /srv/reports/log
+change cluster.herd old-key new-key
+deploy
+on ops110 touch /srv/reports/go
+wait "$report" || fail "the run failed: $(<"$WORK/job.log")"
+expect 0 workstation herdc run report
+assert_equal "the runs" "started old-key started new-key" "$(on ops110 cat /srv/reports/log | xargs)"
