@@ -215,6 +215,15 @@ check_duration() { # STARTED NEXT_EVENT REPORT
 END
 }
 
+@test "a run is reported if no script has enforced its timeout" {
+  restore_host empty
+  write_job manual app:1 timeout_seconds=3600
+  job
+  check_duration '59 minutes ago' 2999 '"health":"running"'
+  refute_output outlasted
+  check_duration '62 minutes ago' 2999 '"failed":true,"summary":"the present run has outlasted its script'
+}
+
 check_drift() { # DAMAGE CHANGE
   restore_host scheduled
   eval "$1"
