@@ -51,6 +51,15 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   assert_call_count 'docker container inspect *' 1
 }
 
+@test "a deleted job is found through its timer if it has no container" {
+  write_file "$OWNER/services/backup"
+  probe "${ALL[@]}"
+  refute_output '"backup"'
+  write_file "$HERD_ROOT/etc/systemd/system/herd-shop-job-backup.timer"
+  probe "${ALL[@]}"
+  assert_report container backup '"service":"backup","health":"absent"'
+}
+
 @test "health checks run concurrently" {
   docker fake set web label.org.herdc.definition= 'label.org.herdc.check=TCP 1 1000 0 1 web /'
   docker fake set api label.org.herdc.definition= 'label.org.herdc.check=TCP 2 1000 0 1 api /'

@@ -8,7 +8,7 @@ import common/capture common/files common/lists common/messages common/outcomes 
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/facts host/firewall host/inventory host/isolation host/memory host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
-import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
+import host/adoptions host/timers deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -50,6 +50,7 @@ probe() {
     read_volume_states
     report_volume_states
     report_containers
+    report_stray_timers
     report_proxies
     report_route_tables
     if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
@@ -230,6 +231,22 @@ report_containers() {
     report_string health "$state"
     report_string image "${container[$id.reference]}"
     print_report container "${container[$id.name]}"
+  done
+}
+
+# Reports an absent container for each scheduled job that has none, as after `docker container prune`, and whose script
+# has not run. Otherwise the caller would not find a deleted job, and its timer would keep running it.
+report_stray_timers() {
+  local file name
+  [[ -n $has_inventory ]] || return 0
+  for file in "${path_of[claim]%/*}"/*; do
+    name=${file##*/}
+    if has_timer "$name" && ! is_listed "$name" "${service_of[@]}" "${probed_names[@]}"; then
+      report_string service "$name"
+      report_records "$name"
+      report_string health absent
+      print_report container "$name"
+    fi
   done
 }
 
