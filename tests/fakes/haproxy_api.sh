@@ -39,7 +39,10 @@ docker() {
 
 # perl -e PROGRAM -- ROOT SOCKET SECONDS MAX_BYTES PATTERN COMMAND...
 perl() {
-  if [[ $2 != '# ask_proxy.pl '* ]]; then
+  if [[ $2 == '# send_checks.pl '* ]]; then # the servers answer the host as they answer the proxy
+    nsenter "--net=$HERD_ROOT/proc/77/ns/net" perl "$@"
+    return
+  elif [[ $2 != '# ask_proxy.pl '* ]]; then
     command perl "$@"
     return
   fi

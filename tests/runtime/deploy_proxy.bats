@@ -159,7 +159,7 @@ END
 check_reload() { # NEXT_ROUTE ACCEPTS OPTION STATUS [SETTINGS]
   start_proxy "web/ops2.health=DOWN web/ops2.address=10.0.0.2:80 ${5-}"
   write_table "$RELEASES/R/haproxy/lb.routes" "$1"
-  stub xargs "[[ $2 == yes ]] && echo accepted"
+  stub xargs "[[ $2 == yes ]] && tr ' ' '\n'"
   deploy update R lb "$3"
   assert_status "$4"
   if (($4 == 3)); then
@@ -178,13 +178,35 @@ check_reload() { # NEXT_ROUTE ACCEPTS OPTION STATUS [SETTINGS]
     plain      | no  | --wait=1              | 3 | web/ops1.address=10.0.0.7:80
     raw-server | no  | --wait=1              | 3 | servers=web/ops3 web/ops3.address=10.0.0.3:80
     next-port  | no  | --wait=1              | 0 | web/ops1.health=DOWN
-    next-port  | yes | --wait=1              | 0
+    next-port  | yes | --wait=1              | 0 | response=200
     next-port  | no  | --skip-route-check=lb | 0
     next-port  | no  | --skip-gate=lb        | 3
     private    | no  | --wait=1              | 0
     dns-name   | no  | --wait=1              | 3
     dns-name   | yes | --wait=1              | 0
     dns-name   | no  | --wait=1              | 0 | servers=web/api.example.net:80
+END
+}
+
+check_new_servers() { # NEXT_ROUTE RESPONSE STATUS [CHECKED_ADDRESS]
+  start_proxy "web/ops1.address=10.0.0.7:80 web/ops2.address=10.0.0.8:80 response=$2"
+  write_table "$WORK/lb.routes" "$1"
+  stub xargs "tr ' ' '\n' | tail -n 1"
+  run_bash proxy/health 'start_reports; require_new_servers lb "$1"' "$WORK/lb.routes"
+  assert_status "$3"
+  assert_equal "$(calls 'send_checks *' | cut -d ' ' -f 2)" "${4-}"
+  if (($3 == 3)); then
+    assert_output 'no new one passes its health check'
+  fi
+}
+
+@test "a reload must not move a working route to servers that fail its health check" {
+  each_row check_new_servers <<'END'
+    plain      | 503 | 3 | 10.0.0.2:80
+    plain      | 404 | 0 | 10.0.0.2:80
+    check-port | 404 | 3 | 10.0.0.2:81
+    connection | 503 | 0
+    http2      | 503 | 0
 END
 }
 

@@ -3,7 +3,7 @@
 # so its next result can be a whole `interval` away, and it knows only the checks of its running configuration.
 #
 # A CHECK is the string "IP:PORT", which only opens a connection, or "IP:PORT PATH HOST_HEADER STATUSES".
-import docker/answers docker/processes proxy/haproxy_api proxy/route_table proxy/routes
+import common/lists docker/answers docker/processes proxy/haproxy_api proxy/route_table proxy/routes
 
 # passes_checks PROXY CHECK...: tests whether all of the checks succeed.
 passes_checks() {
@@ -50,11 +50,16 @@ is_expected_status() {
 # find_request present|next ROUTE: returns " PATH HOST_HEADER STATUSES" in REPLY, or the empty string if the check of
 # the route only opens a connection.
 find_request() {
-  local route=$2 table backend field request=''
+  local route=$2 table
   locate_table "$1" "$route"
   table=$REPLY
   find_backend "$route"
-  backend=$REPLY
+  find_request_in "$table" "$REPLY"
+}
+
+# find_request_in TABLE BACKEND: works like find_request for any route table.
+find_request_in() {
+  local table=$1 backend=$2 field request=''
   for field in path host status; do
     find_field "$table" check "$backend" "$field"
     request+=${REPLY:+ $REPLY}
@@ -73,6 +78,33 @@ passes_next_check() {
   else
     resolve_in_proxy "$proxy" "$target" && passes_checks "$proxy" "$REPLY$request"
   fi
+}
+
+# may_pass_check TABLE BACKEND ADDRESSES: tests whether a server of a route at one of ADDRESSES, which has one on each
+# line, passes the HTTP check. Also succeeds if that check cannot be reproduced. The host sends it, because an isolated
+# proxy may reach these servers only after its update.
+may_pass_check() {
+  local table=$1 backend=$2 request key target code
+  local -a addresses keys
+  mapfile -t addresses <<<"$3"
+  find_request_in "$table" "$backend"
+  request=$REPLY
+  [[ -n $request ]] && has_field "$table" route "$backend" reproducible || return 0
+
+  list_rows "$table" server keys
+  for key in "${keys[@]}"; do
+    find_field "$table" server "$key" address
+    target=$REPLY
+    [[ $key == "$backend"/* ]] && is_listed "$target" "${addresses[@]}" || continue
+    [[ $target =~ ^[0-9.:]+$ ]] || return 0 # the proxy may resolve a name differently
+    find_field "$table" server "$key" check_port
+    target=${target%:*}:${REPLY:-${target##*:}}
+    code=$(LC_ALL=C perl -e "${runtime_files['proxy/send_checks.pl']}" -- "$target$request") || continue
+    if is_expected_status "$code" "${request##* }"; then
+      return 0
+    fi
+  done
+  return 1
 }
 
 # --- In place of HAProxy's next check ---

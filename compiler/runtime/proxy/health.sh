@@ -34,16 +34,21 @@ read_excluded_hosts() {
 # --- Reloads ---
 
 # require_new_servers PROXY TABLE: exits with status 3 if TABLE would move a working route to servers of which none
-# accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
+# works. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
-  local proxy=$1 table=$2 backend targets route
+  local proxy=$1 table=$2 backend targets listening failure route
   local hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
   while read -r backend targets; do
-    if [[ -z $(print_listening "$targets") ]]; then
-      route=$(describe_route "$proxy/$backend")
-      postpone_for_proxy "$proxy" \
-        "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
+    listening=$(print_listening "$targets")
+    if [[ -z $listening ]]; then
+      failure='no new one accepts connections'
+    elif ! may_pass_check "$table" "$backend" "$listening"; then
+      failure='no new one passes its health check'
+    else
+      continue
     fi
+    route=$(describe_route "$proxy/$backend")
+    postpone_for_proxy "$proxy" "$route keeps its servers, because $failure: $targets ($hint)"
   done < <(print_moved_routes "$proxy" "$table")
 }
 
