@@ -75,6 +75,16 @@ refuses() {
   [[ $(<answer) == "$3" ]] || fail "after \`$2\`, the answer is \`$(<answer)\`"
 }
 
+server_status() { "$pull" status; }
+mirror_status() { NGINX_GIT_RUN=$WORK/run$1 "$root/stdlib/nginx/git.sh" status; } # NUMBER
+
+# warns TEXT COMMAND…: the command of a check must fail with a warning that starts with TEXT.
+warns() {
+  local message
+  ! message=$("${@:2}") || fail "\`${*:2}\` has passed"
+  [[ $message == "warning: $1"* ]] || fail "\`${*:2}\` has printed: $message"
+}
+
 deliver() { echo "$1" >delivered/zone && kill -HUP "${pid[server]}" && "$pull" verify >verify.out 2>&1; }
 
 for name in alice bob mallory; do ssh-keygen -q -t ed25519 -N '' -f "$name"; done
@@ -99,6 +109,7 @@ logs mirror1 "couldn't find remote ref"
 [[ $(status_of herd.manifest.json) == 503 ]] || fail "an empty mirror must respond with 503"
 deliver second || fail "$(<verify.out)"
 answers second
+{ server_status && mirror_status 1; } || fail "a check fails before the first push"
 ! deliver invalid || fail "verify accepted invalid files"
 grep -q dns/zone:invalid verify.out || fail "verify does not show the reason: $(<verify.out)"
 ! "$pull" check >/dev/null || fail "check accepted invalid files"
@@ -137,6 +148,7 @@ log "the server rejects bad pushes"
 change invalid
 refuses server "rejected commit $commit" two
 logs server "| dns/zone:invalid"
+warns "rejected commit $commit" server_status
 change unloadable
 refuses server "the reload failed" two
 
@@ -181,8 +193,11 @@ server
 log "the mirrors reject manual edits, unsigned commits, other signers and force pushes"
 echo edited >"$tree/dns/zone" && commit && push
 refuses mirror1 "rejected commit $commit: dns/zone is missing or does not match" two
+warns "rejected commit $commit: dns/zone is missing" mirror_status 1
 change three
 answers three
+wait_for 20 "the check of the mirror" mirror_status 1
+wait_for 20 "the check of the server" server_status
 good=$commit
 change unsigned --no-gpg-sign
 refuses mirror1 "rejected commit $commit: it is not signed" three
@@ -228,6 +243,7 @@ change four
 answers four
 stop "${pid[1]}"
 refuses server "ignoring commit $good" four
+warns "cannot fetch branch main" mirror_status 2
 
 log "a server that starts without mirrors serves the last pulled version"
 stop "${pid[2]}"
@@ -235,6 +251,7 @@ stop "${pid[server]}"
 echo fifth >delivered/zone
 server
 refuses server "8181 is unavailable" four
+warns "no mirror is available" server_status
 
 log "without signers, a force push arrives once all mirrors serve it"
 stop "${pid[server]}"
