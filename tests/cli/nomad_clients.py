@@ -29,6 +29,18 @@ class Nomad(Plan):
         files = [self.write(key, self.herdc("secret", "get", f"nomad-{key}").out) for key in ("ca", name)]
         return self.run_here("openssl", "verify", *options, "-CAfile", *files).returncode == 0
 
+    def check_expiry(self):
+        certificate = self.write("server.pem", self.herdc("secret", "get", "nomad-server-tls").out)
+        return self.run_here("env", f"CERTIFICATE_FILE={certificate}", "bash", f"{ROOT}/stdlib/nomad/expiry.sh")
+
+    def test_the_servers_announce_the_expiry_of_their_certificate(self):
+        self.keys("--days", "59")
+        expiring = self.check_expiry()
+        self.assertEqual(expiring.returncode, 1)
+        self.assertRegex(expiring.stdout, r"^warning: .* expire on \w+ +\d+ .*--renew")
+        self.keys("--renew", "--days", "61")
+        self.assertEqual(self.check_expiry().returncode, 0)
+
     def test_keys_are_created_once(self):
         self.assertIn("nomad/keys.sh", self.herdc("check").err)
         first = self.keys()
