@@ -82,6 +82,33 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   assert_report os ops1 '"summary":"debian","image":"1234","drift":["the RAID array md1 is degraded"]'
 }
 
+check_settings() { # CHANGE [DRIFT]
+  local keys=$HERD_ROOT/root/.ssh/authorized_keys
+  write_file "$keys" '# ssh-rsa AAAAcomment' "no-pty $(grep -o 'ssh-ed25519 [^ ]*' "$WORK/herd/settings.sh") renamed"
+  write_file "$HERD_ROOT/proc/cmdline" 'ro console=ttyS0,115200n8 "acpi_osi=Windows 2009"'
+  write_file "$FAKE/mounts" "$HERD_ROOT/"
+  eval "$1"
+  deploy probe '' '' R
+  if [[ -n ${2-} ]]; then
+    assert_report_has os ops1 "$2"
+  else
+    assert_report os ops1 '"summary":"debian","image":"1234"'
+  fi
+}
+
+@test "the settings that only an installation applies are compared" {
+  local compiled=$repository/tests/golden/pxe/boot/expected/boot/pxe/install/db/settings.sh
+  sed s/db20/ops1/ "$compiled" >"$WORK/herd/settings.sh"
+  write_file "$HERD_ROOT/etc/passwd" root:x:0:0::/root:/bin/bash
+  each_row check_settings <<'END'
+    :                                        |
+    rm "$keys"                               | is missing; add it to /root/.ssh/authorized_keys
+    echo ssh-rsa AAAAformerworker >>"$keys"  | the SSH key ...formerworker is not in `ssh_keys`
+    : >"$FAKE/mounts"                        | no disk is mounted at /;
+    sed -i s/2009/7/ "$HERD_ROOT"/proc/cmd*  | the kernel lacks the argument acpi_osi=Windows 2009
+END
+}
+
 @test "each kind of blocker is reported once" {
   local path expected=''
   for path in srv/{db,bound,device,app} var/lib/herd/data/state var/lib/mesos/volumes/roles/r/v \

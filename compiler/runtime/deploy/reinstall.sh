@@ -10,12 +10,15 @@ import deploy/reboot deploy/reinstall_blockers deploy/session host/inventory hos
 # Reports the image of a host that herdc has installed, and the blockers that have been found.
 report_os() {
   local name id
-  local -a degraded
+  local -a drift
   [[ -r $os_file ]] && read -r name id _ <"$os_file" || return 0
-  mapfile -t degraded < <(print_degraded_arrays)
+  mapfile -t drift < <(
+    print_degraded_arrays || true # a kernel without RAID has no /proc/mdstat
+    print_outdated_settings
+  )
   report_string summary "$name"
   report_string image "$id"
-  report_list drift "${degraded[@]}"
+  report_list drift "${drift[@]}"
   report_list notes "${reinstall_blockers[@]}"
   print_report os "$host"
 }
@@ -24,6 +27,14 @@ report_os() {
 print_degraded_arrays() {
   awk '/^md/ { name = $1 }
     /\[U*_[U_]*\]/ { print "the RAID array " name " is degraded" }' "$system_root/proc/mdstat" 2>/dev/null
+}
+
+# Prints the differences from the installer's settings, if the caller has sent them. No deployment applies those.
+print_outdated_settings() {
+  local settings=$work/herd/settings.sh
+  [[ -f $settings ]] || return 0
+  bash --norc -c "${runtime_files['deploy/compare_installation.sh']}" - "$settings" "$host" "$system_root" ||
+    echo "its SSH keys, disks and kernel arguments cannot be compared"
 }
 
 # Reports why this host cannot be reinstalled.

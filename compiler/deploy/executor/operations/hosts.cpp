@@ -89,6 +89,7 @@ ReportAnswer HostClient::probe(ProbeMode mode, const std::optional<Locking>& loc
   }
 
   files.merge(hosts_.release_files(name()));
+  if (host_.os && mode == ProbeMode::checks) files.merge(installer_files());
   const auto lock = locking ? Words{hosts_.lock_owner, locking->breakable} : Words{"", ""};
   auto words = concat(
       {{"probe"}, hosts_.take_over_option(name()), lock, {hosts_.release(name())}, probe_entries(mode)});

@@ -1,0 +1,57 @@
+#!/bin/bash
+# compare_installation.sh SETTINGS HOST ROOT: prints a line for each SSH key, disk and kernel argument in which the
+# system below ROOT differs from the installer's settings.sh. backend/pxe/scripts/install.sh describes that file.
+set -euo pipefail
+
+# shellcheck disable=SC2034 # the settings read `host`
+readonly settings=$1 host=$2 root=$3
+
+# The settings set these variables, and call these functions.
+ssh_user=root grub_args='' declared_keys=''
+declare -A declared_mounts=()
+ssh_key() { declared_keys+=$1$'\n'; }
+disk() { declared_mounts[$1]=yes; }
+
+# Prints the keys on the standard input without their options and comments.
+print_keys() { sed -nE '/^\s*#/d; s|.*\s(AAAA[A-Za-z0-9+/=]+).*|\1|p' | sort --unique; }
+
+compare_keys() {
+  local file declared present key
+  file=$(awk -F : -v user="$ssh_user" '$1 == user { print $6 }' "$root/etc/passwd")/.ssh/authorized_keys
+  declared=$(print_keys <<<"$declared_keys")
+  present=$(print_keys 2>/dev/null <"$root$file") || present=''
+  for key in $(comm -23 <(echo "$declared") <(echo "$present")); do
+    echo "the SSH key ...${key: -12} is missing; add it to $file"
+  done
+  for key in $(comm -13 <(echo "$declared") <(echo "$present")); do
+    echo "the SSH key ...${key: -12} is not in \`ssh_keys\`; declare it, or remove it from $file"
+  done
+}
+
+compare_disks() {
+  local mount
+  for mount in "${!declared_mounts[@]}"; do
+    if ! mountpoint --quiet -- "$root$mount"; then
+      echo "no disk is mounted at $mount; only an installation sets up a new one"
+    fi
+  done
+}
+
+# GRUB adds quotes and backslashes, so the comparison ignores them.
+compare_kernel_arguments() {
+  local present argument
+  local -a declared
+  eval "declared=($grub_args)"
+  present=" $(<"$root/proc/cmdline") "
+  for argument in "${declared[@]}"; do
+    if [[ ${present//[\"\\]/} != *" ${argument//\\/} "* ]]; then
+      echo "the kernel lacks the argument $argument; only an installation adds it"
+    fi
+  done
+}
+
+# shellcheck source=/dev/null # generated for each group
+source "$settings"
+compare_keys
+compare_disks
+compare_kernel_arguments
