@@ -64,9 +64,7 @@ bool has_pool(const model::Model& model, const Launcher& launcher, DeclId pool) 
 bool keeps_launcher(const model::Model& model, std::string_view engine) {
   const auto schedulers = all_schedulers(model);
   const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
-  const auto uses_mesos = [&](DeclId id) { return schema::traits_of(engine_of(id)).uses_mesos; };
-  return std::ranges::count(schedulers, engine, engine_of) > 0 &&
-         (schema::traits_of(engine).runs_jobs || !std::ranges::all_of(schedulers, uses_mesos));
+  return std::ranges::count(schedulers, engine, engine_of) > 0;
 }
 
 std::vector<Launcher> launchers_of(const model::Model& model) {
@@ -92,10 +90,6 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
   const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
   for (const auto id : schedulers) {
     auto launcher = launcher_for(model, id);
-    const auto is_busy = [&](DeclId one) {
-      return engine_of(one) == launcher.engine && !workloads[one].empty();
-    };
-    if (!std::ranges::any_of(schedulers, is_busy) && !keeps_launcher(model, launcher.engine)) continue;
     if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1) {
       launcher.arguments = {"--scheduler=" + launcher.name};
     }

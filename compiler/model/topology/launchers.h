@@ -29,7 +29,7 @@ struct Launcher {
 bool has_pool(const model::Model& model, const Launcher& launcher, model::DeclId pool);
 
 /// Returns whether `engine` needs a launcher even without apps and jobs, to remove the last ones. That is the
-/// case for Chronos, whose jobs would keep running unseen, and wherever they can move to another engine.
+/// case if the cluster declares one of its schedulers.
 bool keeps_launcher(const model::Model& model, std::string_view engine);
 
 /// Returns the launchers in launch order: those of Marathon, which runs Chronos, and then the others.
