@@ -99,4 +99,9 @@ directories() {
   directory /srv/nomad 4646:4646 0750 replicated volume=nomad-data
 }
 
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check certificate 10 /usr/local/bin/nomad-expiry
+}
+
 service_main "$@"

@@ -7,6 +7,7 @@ RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
         curl \
         jq \
+        openssl \
         tzdata \
     && rm -rf /var/lib/apt/lists/* \
         /var/log/apt/* /var/log/alternatives.log /var/log/dpkg.log /var/log/fontconfig.log \
@@ -27,6 +28,7 @@ RUN install -d -o 4646 -g 4646 /data /run/nomad
 COPY std/api.sh /usr/local/lib/nomad-api.sh
 COPY std/start.sh /usr/local/bin/nomad-start
 COPY std/health.sh /usr/local/bin/nomad-health
+COPY std/expiry.sh /usr/local/bin/nomad-expiry
 COPY std/roll.sh /usr/local/bin/nomad-roll
 COPY std/cli.sh /usr/local/bin/nomad
 
