@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    names.invalid/bind:9149a98fb0f31ff2ae197c53172ef0e9
+    names.invalid/bind:adc9178b24001ba44be40a0eea994320
   )
   host_network_ports=(
     53/tcp
@@ -63,6 +63,11 @@ config_reload=SIGHUP
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/bind 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:163d60a64ef13f09d65623abd39013b3
+    registry.example.org/bind:c44884b44e52f638671d12ca2ef938c7
   )
   host_network_ports=(
     53/tcp
@@ -63,6 +63,11 @@ config_reload=SIGHUP
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/names 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

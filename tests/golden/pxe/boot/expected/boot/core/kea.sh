@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot.invalid/kea:dca061f6251ae36241222ebb06853520
+    boot.invalid/kea:bc396c63ab442758e2c3ab27680b0327
   )
   host_network_ports=(
     67/udp
@@ -60,6 +60,11 @@ config_reload=SIGHUP
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/kea 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

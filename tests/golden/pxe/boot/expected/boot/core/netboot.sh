@@ -34,7 +34,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8070
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/netboot,target=/etc/hosts'
-    boot.invalid/tftp:66026350a2872cad9541069a4314aea0
+    boot.invalid/tftp:78b72687fa03c5f6057920c4a2f60456
   )
   host_network_ports=(
     8070/tcp
@@ -67,6 +67,11 @@ directories() {
   directory /var/lib/herd/data/netboot-host 0:0 0755 read-only
   directory /var/lib/herd/data/netboot-with-firmware 0:0 0755 read-only
   directory /var/lib/herd/data/netboot 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

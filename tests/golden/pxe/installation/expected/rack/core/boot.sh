@@ -33,7 +33,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    rack.invalid/tftp:506c284b18c6c87c63c9922a77e92f86
+    rack.invalid/tftp:497f5321e30eabf248ffb3715eb82c28
   )
   host_network_ports=(
     8069/tcp
@@ -65,6 +65,11 @@ config_reload=SIGHUP
 directories() {
   directory /var/lib/herd/data/boot-host 0:0 0755 read-only
   directory /var/lib/herd/data/boot 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"
