@@ -49,6 +49,11 @@ class Moves(Plan):
         self.commit()
         self.assertTrue((self.directory / "generated/demo/marathon/launch.sh").exists())
 
+    def test_a_sole_marathon_keeps_its_launcher_to_prune_the_last_app(self):
+        others = "service nomad", "kubernetes k8s", "app shop", "app blog", "job report", "proxy edge"
+        self.start_from(*((block, f"# {block}") for block in others))
+        self.assertTrue((self.directory / "generated/demo/marathon/launch.sh").exists())
+
     def test_job(self):
         self.edit(("report { on = nomad", "report { on = k8s"))
         self.assertEqual(self.workloads(), [("move", "report", ["schedule on k8s", "stop on nomad"])])
