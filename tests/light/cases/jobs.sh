@@ -63,15 +63,19 @@ deploy
 expect 0 workstation herdc status
 assert_equal "the migrations" "first broken" "$(runs migrate)"
 
+# The script is a fork of the session, so only its child identifies it.
+kill_waiting_script() {
+  # shellcheck disable=SC2016 # expanded by the shell on the host
+  on ops110 bash -c 'child=$(grep -lsaP "^timeout\0.*\0docker\0wait\0" /proc/[0-9]*/cmdline)
+    read -r _ _ _ parent _ <"${child%/*}/stat" && kill -s KILL "$parent"'
+}
+
 log "a migration outlives its deployment and its script"
 change cluster.herd '"first"' '"slow"'
 start_deployment
 wait_for 120 "the migration to start" has_run migrate slow
 send KILL
-# shellcheck disable=SC2016 # expanded by the shell on the host
-on ops110 bash -c 'for p in /proc/[0-9]*; do
-  ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}
-done 2>/dev/null; true'
+wait_for 60 "the script to wait for its container" kill_waiting_script
 start deployment on workstation herdc deploy --yes
 deployment=$started
 wait_for 120 "the next deployment" grep -q "Run migrate" "$WORK/deployment.log"
