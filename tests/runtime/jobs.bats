@@ -117,6 +117,27 @@ check_lost_script() { # WHAT_THE_RUN_DOES STATUS RESULT
 END
 }
 
+@test "a run keeps its files while deployments replace them" {
+  local version mounted
+  restore_host empty
+  write_file "$GENERATED/core/migrate/app.ini" first
+  write_job manual app:1 'config_files=(core/migrate/app.ini)'
+  job
+  docker fake set migrate state=running
+  exec {mounted}<"$state/config/migrate" # like a mount, this follows the directory
+  for version in second third; do
+    write_file "$GENERATED/core/migrate/app.ini" "$version"
+    job
+    assert_status 0
+    assert_file "$state/config/migrate/app.ini" "$version"
+    assert_file "/dev/fd/$mounted/app.ini" first
+  done
+
+  docker fake set migrate state=exited
+  job --run
+  refute_file "$state/config/migrate.run"
+}
+
 check_no_start() { # WORDS SETTINGS STATUS
   restore_host succeeded
   write_job manual "$1" "$2"
@@ -192,6 +213,15 @@ check_duration() { # STARTED NEXT_EVENT REPORT
     23 hours ago | 2001 | "name":"duration"}
     25 hours ago | 2999 | "name":"duration"}
 END
+}
+
+@test "a run is reported if no script has enforced its timeout" {
+  restore_host empty
+  write_job manual app:1 timeout_seconds=3600
+  job
+  check_duration '59 minutes ago' 2999 '"health":"running"'
+  refute_output outlasted
+  check_duration '62 minutes ago' 2999 '"failed":true,"summary":"the present run has outlasted its script'
 }
 
 check_drift() { # DAMAGE CHANGE

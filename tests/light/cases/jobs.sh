@@ -63,15 +63,19 @@ deploy
 expect 0 workstation herdc status
 assert_equal "the migrations" "first broken" "$(runs migrate)"
 
+# The script is a fork of the session, so only its child identifies it.
+kill_waiting_script() {
+  # shellcheck disable=SC2016 # expanded by the shell on the host
+  on ops110 bash -c 'child=$(grep -lsaP "^timeout\0.*\0docker\0wait\0" /proc/[0-9]*/cmdline)
+    read -r _ _ _ parent _ <"${child%/*}/stat" && kill -s KILL "$parent"'
+}
+
 log "a migration outlives its deployment and its script"
 change cluster.herd '"first"' '"slow"'
 start_deployment
 wait_for 120 "the migration to start" has_run migrate slow
 send KILL
-# shellcheck disable=SC2016 # expanded by the shell on the host
-on ops110 bash -c 'for p in /proc/[0-9]*; do
-  ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}
-done 2>/dev/null; true'
+wait_for 60 "the script to wait for its container" kill_waiting_script
 start deployment on workstation herdc deploy --yes
 deployment=$started
 wait_for 120 "the next deployment" grep -q "Run migrate" "$WORK/deployment.log"
@@ -94,3 +98,33 @@ log "a new image runs the migration again"
 echo '# another image' >>"$source/web/serve.sh"
 deploy
 assert_equal "the migrations" "first broken slow slow slow" "$(runs migrate)"
+
+log "a run keeps its secret while a deployment replaces it"
+declare_in_project <<'END'
+secret key { command = ["echo", "old-key"] }
+
+job report {
+  image    = web-image
+  on       = "ops110"
+  schedule = "manual"
+  secrets  = [key]
+  mounts { "/runs" = reports }
+  args = ["sh", "-c", """
+    echo started >>/runs/log
+    until test -e /runs/go; do sleep 1; done
+    echo $(cat /run/secrets/key) >>/runs/log
+    """]
+}
+
+volume reports { host_path = "/srv/reports" }
+END
+deploy
+start job on ops110 /var/lib/herd/tree/e2e/core/report.sh --run
+report=$started
+wait_for 60 "the report to start" on ops110 test -s /srv/reports/log
+change cluster.herd old-key new-key
+deploy
+on ops110 touch /srv/reports/go
+wait "$report" || fail "the run failed: $(<"$WORK/job.log")"
+expect 0 workstation herdc run report
+assert_equal "the runs" "started old-key started new-key" "$(on ops110 cat /srv/reports/log | xargs)"
