@@ -97,7 +97,7 @@ save() { # ARGUMENT...
   restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@"
   require_current_generation # it may have been raised meanwhile
   touch "$has_backed_up"
-  restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+  restic forget --group-by=host --keep-within="${BACKUP_KEEP_DAYS}d" --prune # the path can differ between backups
 }
 
 # Prints the time of the latest backup, as `herdc deploy --restore` expects it.

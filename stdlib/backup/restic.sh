@@ -63,6 +63,9 @@ copy_between_rewrites() {
 }
 
 save_copy() { # FLAG...
+  # Patterns match the absolute paths of the copy. They follow their flag after `=`, or as the next argument.
+  set -- "${@/#'/data/'/'/scratch/data/'}"
+  set -- "${@/'exclude=/data/'/'exclude=/scratch/data/'}"
   trap 'rm -rf /scratch/data' EXIT
   copy_between_rewrites
   cd /scratch

@@ -28,7 +28,7 @@ export PATH=/tools/bin:$PATH SSL_CERT_FILE=/tools/ca-certificates.crt
 source /tools/dump/repository.sh
 
 readonly start_seconds=300
-readonly unfinished_restore=/runs/unfinished-restore # exists while the server may have only a part of a dump
+readonly unfinished_restore=/runs/unfinished-restore # the ID of a backup that is only partly loaded
 
 # setting NAME...: prints the first of these variables that is not empty, or the file in its variant NAME_FILE.
 setting() {
@@ -59,8 +59,8 @@ await_server() {
 require_finished_restore() {
   [[ ! -e $unfinished_restore || -n $starts_over ]] ||
     die "a restore has failed, so $BACKUP_SERVER may have only a part of its data; run" \
-      "\`herdc run $BACKUP_NAME-restore -- --replace\`, or accept that with \`herdc run $BACKUP_NAME -- --start-over\`"
-  rm -f "$unfinished_restore"
+      "\`herdc run $BACKUP_NAME-restore -- $(<"$unfinished_restore") --replace\`, or accept that with" \
+      "\`herdc run $BACKUP_NAME -- --start-over\`"
 }
 
 back_up() {
@@ -79,12 +79,14 @@ back_up() {
   fi
   write_dump # to files, because restic would also save the start of a stream whose writer fails
   TZ=UTC save --time="$start" /dump
+  rm -f "$unfinished_restore"
 }
 
-# load ID: loads a backup into the selected server.
+download() { restic restore "$1" --target=/ --verify; } # ID
+
+# Loads the downloaded backup into the selected server.
 load() {
   local count
-  restic restore "$1" --target=/ --verify
   load_dump
   count=$(count_tables)
   echo "the server has $count tables, and the backup was made of $(<table-count)"
@@ -99,7 +101,8 @@ test_latest() { # SERVER_FLAG...
   (umask 022 && cd / && run_scratch "$@") &>/tmp/scratch.log 9>&- &
   log_in_scratch
   await_server "$!"
-  load "$id"
+  download "$id"
+  load
 }
 
 is_in_volume() { # PATH
@@ -127,7 +130,8 @@ recover() { # SERVER_FLAG...
   server=$!
   log_in 127.0.0.1
   await_server "$server"
-  load "$id"
+  download "$id"
+  load
   rm -f "$unfinished_restore"
   raise_generation "$id"
   kill "$server"
@@ -149,9 +153,10 @@ restore() { # [ID] [--replace]
     die "$BACKUP_SERVER has tables; to replace its databases, stop its clients and run" \
       "\`herdc run $BACKUP_NAME-restore -- $id --replace\`"
   id=$(resolve_backup "$id")
-  touch "$unfinished_restore"
-  sync /runs
-  load "$id"
+  download "$id"
+  echo "$id" >"$unfinished_restore"
+  sync "$unfinished_restore" /runs
+  load
   rm "$unfinished_restore"
   raise_generation "$id" # not earlier, because that makes it the latest backup
 }

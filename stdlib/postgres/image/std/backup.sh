@@ -85,7 +85,7 @@ continue_backups() { # [OPTION...]
   back_up "$@"
   [[ $earlier != '[]' ]] ||
     die "the new backup is complete, but $BACKUP_LOCATION has no earlier one, so no earlier time can be restored." \
-      "Find out what has deleted them, and then run this job again"
+      "Unless the first backup had failed, find out what has deleted them. Then run this job again"
 }
 
 fall_back() {

@@ -4,6 +4,7 @@ in_db "CREATE FUNCTION allowed() RETURNS bool LANGUAGE sql RETURN true; ALTER TA
 run_job db-backup
 refused "violates check constraint" herdc run db-backup-restore -- --replace
 refused "a restore has failed" herdc run db-backup
+assert_matches 'db-backup-restore -- [0-9a-f]+ --replace'
 
 log "the user repairs the data, and accepts it"
 in_db "DROP FUNCTION allowed CASCADE; INSERT INTO notes VALUES ('precious')"
