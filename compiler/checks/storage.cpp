@@ -185,6 +185,7 @@ bool has_database_in(const Model& model, ServiceView service, DeclId volume) {
   }
   for (const auto& [target, mount] : service.mounts()) {
     if (*mount.volume() != volume) continue;
+    if (directories.empty()) return true;  // the image does not say which volume has the database
     for (const auto& directory : directories) {
       if (is_within(directory.path, target) || is_within(target, directory.path)) return true;
     }

@@ -104,6 +104,7 @@ check_settings() { # CHANGE [DRIFT]
     :                                        |
     rm "$keys"                               | is missing; add it to /root/.ssh/authorized_keys
     echo ssh-rsa AAAAformerworker >>"$keys"  | the SSH key ...formerworker is not in `ssh_keys`
+    sed -i '2s/AAAA/AAAAthehiddenkey &/' "$keys" | the SSH key ...thehiddenkey is not in `ssh_keys`
     : >"$FAKE/mounts"                        | no disk is mounted at /;
     sed -i s/2009/7/ "$HERD_ROOT"/proc/cmd*  | the kernel lacks the argument acpi_osi=Windows 2009
 END

@@ -363,7 +363,7 @@ check_former_name() { # PREPARATION IMAGE_VOLUME OPTIONS [MESSAGE]
   from=deployed
   each_row check_former_name <<'END'
     :                                  | /extra |  | the former service db has data
-    :                                  | /extra | --allow-data-change=/extra
+    :                                  | /extra | --allow-data-change=/extra | the former service db has data
     :                                  | /other |
     write_service db db:1              | /extra |
     rm "$docker_volumes"/*/_data/file  | /extra |

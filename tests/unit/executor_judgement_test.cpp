@@ -62,7 +62,7 @@ TEST_CASE("a judgement tells new failures from earlier ones and from forecasts")
   CHECK(judge(shop.scope, shop.rows(), shop.rows()).may_improve());
 }
 
-TEST_CASE("maintenance fails only because of the failures that it has caused") {
+TEST_CASE("maintenance fails only because of new failures, and those of the named service") {
   JudgedShop shop;
   const auto judgement = [&] { return judge_maintenance(shop.scope, shop.before, shop.rows()); };
   shop.report("h1", "web", Report::Action::replace);
@@ -73,6 +73,10 @@ TEST_CASE("maintenance fails only because of the failures that it has caused") {
   shop.set_health("h1", "migrate", "failed");
   CHECK(judgement().problems.size() == 2);
   CHECK(judgement().has_passed());
+
+  shop.scope.only = {"db"};
+  CHECK(!judgement().has_passed());
+  shop.scope.only.clear();
 
   shop.fail_check("db", "mount");
   CHECK(!judgement().has_passed());

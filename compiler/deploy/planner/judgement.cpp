@@ -179,7 +179,8 @@ Judgement judge_maintenance(const Scope& scope, const std::vector<StatusRow>& be
   auto judgement = judge(scope, before, after);
   for (auto& problem : judgement.problems) {
     const bool is_lost_run = jobs.contains(problem.service) && problem.identity == "health";
-    problem.is_warning |= !problem.is_new || is_lost_run;
+    const bool is_unrelated = !problem.is_new && !scope.only.contains(problem.service);
+    problem.is_warning |= is_unrelated || is_lost_run;
     problem.may_recover = true;  // a replica, for example, has to catch up after its downtime
   }
   return judgement;

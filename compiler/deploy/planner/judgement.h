@@ -34,7 +34,8 @@ Judgement judge(const Scope& scope, const std::vector<StatusRow>& before,
                 const std::vector<StatusRow>& after);
 
 /// Works like `judge` for a command that starts the deployed versions again, such as a reboot. Differences
-/// from the source are ignored. Earlier failures, and the runs that jobs have lost, are only warnings.
+/// from the source are ignored. The runs that jobs have lost are only warnings. So are earlier failures,
+/// unless the command names their service.
 Judgement judge_maintenance(const Scope& scope, const std::vector<StatusRow>& before,
                             std::vector<StatusRow> after);
 

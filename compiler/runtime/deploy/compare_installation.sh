@@ -12,8 +12,11 @@ declare -A declared_mounts=()
 ssh_key() { declared_keys+=$1$'\n'; }
 disk() { declared_mounts[$1]=yes; }
 
-# Prints the keys on the standard input without their options and comments.
-print_keys() { sed -nE '/^\s*#/d; s|.*\s(AAAA[A-Za-z0-9+/=]+).*|\1|p' | sort --unique; }
+# Prints each word on the standard input that looks like a key, so that neither an option nor a comment can hide one.
+print_keys() {
+  awk '$1 !~ /^#/ { for (i = 1; i <= NF; ++i) if (match($i, "^AAAA[A-Za-z0-9+/=]+")) print substr($i, 1, RLENGTH) }' |
+    sort --unique
+}
 
 compare_keys() {
   local file declared present key

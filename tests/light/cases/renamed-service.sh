@@ -15,6 +15,7 @@ deploy --only other
 log "a rename is refused before the old container is removed"
 change cluster.herd 'service old' 'service new'
 refused "the former service old has data" herdc deploy --yes --prune
+override=$(grep -oEm 1 -- '--allow-data-change=\w+' <<<"$output")
 expect 0 ops100 docker exec old test -e /anonymous/row
-deploy --prune --allow-data-change /anonymous
+deploy --prune "$override"
 expect 0 workstation herdc status

@@ -178,12 +178,12 @@ require_no_anonymous_data() {
   for target in "${!names[@]}"; do
     name=${names[$target]}
     is_listed "$target" "${targets[@]%/}" || continue
-    if is_mount_point "$target" || is_listed "$target" "${allowed_volumes[@]}" || has_state "$name" old; then
+    if is_mount_point "$target" || is_listed "$name" "${allowed_volumes[@]}" || has_state "$name" old; then
       continue
     elif inspect_volumes "$name" && has_files "$name"; then
       die "$could_not_run" "$service would start with an empty $target, where the former service $former has data in" \
         "the Docker volume $name; nothing was changed. To rename $former, first move that data to a declared volume." \
-        "If $service does not need it, use $(quoted "--allow-data-change=$target")"
+        "If $service does not need it, use $(quoted "--allow-data-change=$name")"
     fi
   done
 }
