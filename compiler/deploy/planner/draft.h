@@ -22,6 +22,8 @@ struct Draft {
     const auto report = reports.find(host);
     return report == reports.end() ? nullptr : report->second.find<Kind>(resource);
   }
+  /// Returns whether undeclared services may be removed from a host.
+  bool may_remove_from(const std::string& host) const;
   /// Returns whether a host reports that a service runs and is healthy.
   bool is_healthy(const std::string& host, const std::string& service) const;
   /// Returns whether a location of a pending `previous` block is known to hold valid data.
@@ -68,6 +70,12 @@ std::vector<std::pair<const WorkloadReport*, const Deployment::Workload*>> apps_
 /// Adds the steps of all launchers. Refuses to take data away from its scheduler, or from a service to an
 /// app.
 void plan_launchers(Draft& draft);
+
+/// Refuses the steps of services that would lose data, a quorum or the connection between hosts.
+void guard_services(Draft& draft);
+
+/// Sorts the steps into stages. A removal that needs --prune becomes a note instead.
+std::vector<Stage> order_steps(Draft& draft);
 
 /// Updates where the record has the data of apps, after the `completed` apps and services were deployed.
 void record_app_data(const Deployment& cluster, const Names& completed, Record& record);
