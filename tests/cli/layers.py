@@ -47,6 +47,13 @@ class Environments(Case):
         self.assertIn("error[HERD7026]", self.herdc("build").err)
         self.assertEqual(self.files(), before)
 
+    def test_a_replaced_placement_may_name_a_host_that_the_environment_lacks(self):
+        self.edit("on     = ops", 'on = "ops1"')
+        self.assert_one(self.herdc("build", "--env=staging"), "HERD3019")
+        self.edit('restart = "no"', 'on = "stage2"')
+        self.assert_code(self.herdc("build", "--env=staging"), 0)
+        self.assertIn("stage2", self.script("demo-staging"))
+
     def test_plan_asks_for_one(self):
         result = self.herdc("plan")
         self.assert_one(result, "HERD2044")

@@ -266,6 +266,9 @@ EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Spa
   if (name == "hosts" && schema::hosts_field(instance.kind())) {
     model::List list;
     for (const auto host : read_hosts(ev, id)) list.push_back(Value{host, span});
+    if (list.empty() && !evaluate_field(ev, id, *schema::hosts_field(instance.kind()), span)) {
+      return std::nullopt;  // reported at that field
+    }
     return model::make_shared_value(std::move(list), span);
   }
   for (const auto& layer : instance.layers | std::views::reverse) {

@@ -273,6 +273,17 @@ EvalResult compute_defined_hosts(Evaluator& ev, DeclId id, const Assignments& as
   return value ? define_hosts(ev, id, *value, highest.span(), highest.frame) : std::nullopt;
 }
 
+/// Evaluates the field `on`. A layer that a higher one replaces is skipped, because it may name hosts that
+/// this environment does not have.
+EvalResult compute_placement(Evaluator& ev, const schema::Field& field, Assignments assignments) {
+  while (!assignments.empty() && assignments.back().kind == Assignment::Kind::set) {
+    auto value = apply_assignment(ev, field.type, field.name, Value{}, assignments.back());
+    if (!value || !value->is_none()) return value;
+    assignments.pop_back();
+  }
+  return apply_in_order(ev, field, assignments);
+}
+
 bool is_host_definition(const Instance& instance, schema::FieldId field) {
   return schema::defines_hosts(instance.kind()) && schema::hosts_field(instance.kind()) == field;
 }
@@ -288,6 +299,7 @@ EvalResult compute_field(Evaluator& ev, DeclId id, const schema::Field& field, c
   const auto assignments = enabled_assignments(ev, all);
   if (!assignments || !check_unique_keys(ev, *assignments)) return std::nullopt;
   if (is_host_definition(instance, field.id)) return compute_defined_hosts(ev, id, *assignments);
+  if (field.name == "on") return compute_placement(ev, field, *assignments);
   if (is_map && !assignments->empty()) {
     const auto span = assignments->back().span();
     const auto listed = evaluate_entry_keys(ev, id, field, all, span);
