@@ -99,10 +99,11 @@ play 2
 grep -q 'rc: 5' "$WORK/out" || fail "$(<"$WORK/out")"
 mv "$WORK/pid" "$WORK/cow3/pid"
 
-log "herd_take_over claims a renamed host"
+log "herd_take_over claims a renamed host, whose agent is out of date until it is drained"
 sed -i 's/"cow\[1..3\]"/["cow1", "cow2", "cow4"]/' cluster.herd
 ln -s cow3 "$WORK/cow4"
-play 0 -e herd_take_over=cow4
+play 2 -e herd_take_over=cow4
+grep -q 'cow4: cattle: it differs from the source' "$WORK/out" || fail "the run has another failure: $(<"$WORK/out")"
 grep -q 'drain this agent' "$WORK/out" || fail "the agent would register under another name: $(<"$WORK/out")"
 equals "the agents" "0.2 0.2 0.1" "$(headrooms)"
 equals "the apps" "3 3 1" "$(instances)"
