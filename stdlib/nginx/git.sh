@@ -185,12 +185,12 @@ publish() {
     report "rejected commit ${1:0:12}: $reason"
     return 1
   fi
-  position=$(git rev-list --count "$1") && write_proof "$1" && git update-ref "$served" "$1" &&
-    configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\" always;
-      location = /herd.history.pack { alias $data/proofs/$1; }" || {
+  if ! position=$(git rev-list --count "$1") || ! write_proof "$1" || ! git update-ref "$served" "$1" ||
+    ! configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\" always;
+      location = /herd.history.pack { alias $data/proofs/$1; }"; then
     report "cannot publish commit ${1:0:12}"
     return 1
-  }
+  fi
   active_commit=$1 active_tree=$tree rejected=()
   report "serving commit ${1:0:12}"
 }

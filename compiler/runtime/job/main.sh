@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
 import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
-import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/container/changes
-import service/container/definition service/container/image service/container/options service/container/settings
-import service/inputs/copies service/inputs/inputs service/network/isolation service/network/network
-import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/begin service/exec
-import job/inputs service/incoming service/print service/reports service/status
+import job/decision job/definition job/guard job/inputs job/outcomes job/results job/run job/timer
+import service/container/changes service/container/definition service/container/image service/container/options
+import service/container/settings service/inputs/copies service/inputs/inputs service/network/isolation
+import service/network/network service/volumes/contents service/volumes/data_guards service/volumes/volumes
+import service/begin service/exec service/incoming service/print service/reports service/status
 
 job_usage() {
   cat <<END

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes common/waiting docker/containers job/decision job/definition job/results job/timer
-import service/container/containers service/container/settings service/inputs/inputs service/network/network
+import common/messages common/outcomes common/waiting docker/containers job/decision job/definition job/results
+import job/timer service/container/containers service/container/settings service/inputs/inputs service/network/network
 import service/network/unreferenced service/volumes/contents service/volumes/data_guards service/outcomes
 
 readonly max_run_hours=24

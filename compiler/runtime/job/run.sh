@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
-import host/removal job/contents job/definition job/results service/container/containers service/container/definition
-import service/container/lock service/container/settings service/inputs/secrets service/network/isolation
-import job/inputs service/volumes/data_guards service/create service/gate service/health
+import host/removal job/contents job/definition job/inputs job/results service/container/containers
+import service/container/definition service/container/lock service/container/settings service/inputs/secrets
+import service/network/isolation service/volumes/data_guards service/create service/gate service/health
 
 run_lock='' # the file descriptor of the lock that is held during a run
 

@@ -95,7 +95,8 @@ may_pass_check() {
   for key in "${keys[@]}"; do
     find_field "$table" server "$key" address
     target=$REPLY
-    [[ $key == "$backend"/* ]] && is_listed "$target" "${addresses[@]}" || continue
+    [[ $key == "$backend"/* ]] || continue
+    is_listed "$target" "${addresses[@]}" || continue
     [[ $target =~ ^[0-9.:]+$ ]] || return 0 # the proxy may resolve a name differently
     find_field "$table" server "$key" check_port
     target=${target%:*}:${REPLY:-${target##*:}}

@@ -36,8 +36,8 @@ read_excluded_hosts() {
 # require_new_servers PROXY TABLE: exits with status 3 if TABLE would move a working route to servers of which none
 # works. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
-  local proxy=$1 table=$2 backend targets listening failure route
-  local hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
+  local proxy=$1 table=$2 backend targets listening failure route hint
+  hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
   while read -r backend targets; do
     listening=$(print_listening "$targets")
     if [[ -z $listening ]]; then
