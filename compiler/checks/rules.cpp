@@ -47,7 +47,7 @@ std::span<const topology::Rule> rules() {
       {"forgotten-requires-mount", check_forgotten_requires_mount},
       {"requires-mount", check_requires_mount},
       {"backup", check_backups},
-    {"copied-databases", check_copied_databases},
+      {"copied-databases", check_copied_databases},
       {"balanced-state", check_balanced_state},
       {"shared-storage", check_shared_storage},
       // Ensembles and replicas

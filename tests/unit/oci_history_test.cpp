@@ -1,8 +1,8 @@
 #include "compiler/formats/oci/history.h"
 #include "tests/unit/catch.h"
 
-// The histories are reduced from the named public sources. tests/integration/images/pets.sh covers the images that
-// dockerd and buildah can make offline.
+// The histories are reduced from the named public sources. tests/integration/images/pets.sh covers the images
+// that dockerd and buildah can make offline.
 namespace herdc::oci {
 namespace {
 

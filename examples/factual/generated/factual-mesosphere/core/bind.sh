@@ -36,7 +36,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    registry.example.com:5000/bind:cfcb6541ebd3c5a6742944c24fccdd2f
+    registry.example.com:5000/bind:33c7d010c6a191c00115606bc6eb16bd
   )
   host_network_ports=(
     53/tcp
@@ -68,6 +68,11 @@ config_reload=SIGHUP
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/bind 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

@@ -38,7 +38,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    registry.example.com:5000/tftp:fb9e66edca9da9dcbb996257f0ab7149
+    registry.example.com:5000/tftp:b861b0adafd4f39e1fc102c1bbf5bbf8
   )
   host_network_ports=(
     8069/tcp
@@ -72,6 +72,11 @@ directories() {
   directory /var/lib/herd/data/boot-host 0:0 0755 read-only
   directory /var/lib/herd/data/boot-host-bookworm 0:0 0755 read-only
   directory /var/lib/herd/data/boot 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

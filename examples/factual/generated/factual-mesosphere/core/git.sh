@@ -38,7 +38,7 @@ definition() {
     --env=REPOSITORY=git@git.example.com:ops/cluster.git
     --env=SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/git,target=/etc/hosts'
-    registry.example.com:5000/nginx-git:3dd9710906758b5ccd32e0947104f099
+    registry.example.com:5000/nginx-git:4acd0d03e1a4bbf563f1fc86ec573b9a
   )
   host_names=(
     ops100:10.0.0.100
@@ -76,6 +76,11 @@ directories() {
 # Restricted ports: the address, the protocol, both numbers, and who may connect.
 restrictions() {
   restrict "$address" tcp 8180 8180 10.0.0.0/16
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check branch 10 /usr/local/bin/nginx-git status
 }
 
 service_main "$@"

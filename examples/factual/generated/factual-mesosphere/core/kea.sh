@@ -35,7 +35,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:7f2c8646f69ee2d976827c4fbf9b5385
+    registry.example.com:5000/kea:a119a661fda0c6fb71b7c4deb3930d09
   )
   host_network_ports=(
     67/udp
@@ -65,6 +65,11 @@ config_reload=SIGHUP
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/kea 0:0 0755
+}
+
+# Checks of outcomes: the name, the timeout in seconds, and the command.
+declared_checks() {
+  run_check pull 10 /usr/local/bin/herd-pull status
 }
 
 service_main "$@"

@@ -538,7 +538,7 @@ add_runtime_file common/layout.txt <<'END_OF_RUNTIME_FILE'
 # docs/reference/host-files.md all read this table.
 #
 # To add a file, add the row NAME LIFETIME PATH DESCRIPTION, use ${path_of[NAME]}, and update that page with
-# `HERDC_UPDATE=1 tests/architecture/host_files.py`. In a PATH:
+# `HERDC_UPDATE=1 tests/lint/host_files.py`. In a PATH:
 #
 #   <deployment>, <service>   are those names, and any other <word> is a name that the file's module chooses
 #   {a,b} at the end          lists files that belong together; `path_of` has only the part before it
@@ -568,6 +568,7 @@ claim              service     /var/lib/herd/owners/<deployment>/services/<servi
 agent_claim        agent       /var/lib/herd/owners/<deployment>/services/agent:        Exists if the host is an agent of the deployment.
 kept_stopped       service     /var/lib/herd/owners/<deployment>/kept-stopped/<service> Exists while a service must stay stopped.
 completed          service     /var/lib/herd/owners/<deployment>/completed/<service>    The container of a service that has completed, and when it ended.
+data_versions      service     /var/lib/herd/owners/<deployment>/versions/<service>     The version of the database that has written the data of a service.
 volumes            data        /var/lib/herd/owners/<deployment>/volumes/<service>      The directories and Docker volumes that a service has written to.
 anonymous_volumes  data        /var/lib/herd/owners/<deployment>/anonymous/<service>    The anonymous volumes of a service.
 contents           data        /var/lib/herd/owners/<deployment>/contents/              A sample of the files in each volume.
@@ -598,6 +599,8 @@ launched           deployment  /var/lib/herd/releases/<deployment>/launched-<sch
 config             service     /var/lib/herd/config/<service>{,.next,.prev,.aside,.surge}/       The copies of the configuration files that a container mounts.
 secrets            service     /var/lib/herd/secrets/<service>{,.next,.prev,.aside,.surge}/      The copies of the secrets that it mounts.
 env-secrets        service     /var/lib/herd/env-secrets/<service>{,.next,.prev,.aside,.surge}/  The copies of the secrets in its environment variables.
+run_config         service     /var/lib/herd/config/<service>.run/                      The configuration files of a job's run that a deployment has overtaken.
+run_secrets        service     /var/lib/herd/secrets/<service>.run/                     The secrets of such a run.
 state              service     /var/lib/herd/state/<service>{,.staged}                  Salted digests of those copies.
 images             service     /var/lib/herd/state/<service>.images                     The IDs of the images that a service has run.
 updated_limits     service     /var/lib/herd/state/<service>.updated                    The limits that were applied in place.

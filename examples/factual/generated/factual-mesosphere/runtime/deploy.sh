@@ -469,6 +469,70 @@ begin_build() {
 end_build() { end_arrival "build.for-$token"; }
 END_OF_RUNTIME_FILE
 
+# ==== deploy/compare_installation.sh ==================================================================================
+add_runtime_file deploy/compare_installation.sh <<'END_OF_RUNTIME_FILE'
+#!/bin/bash
+# compare_installation.sh SETTINGS HOST ROOT: prints a line for each SSH key, disk and kernel argument in which the
+# system below ROOT differs from the installer's settings.sh. backend/pxe/scripts/install.sh describes that file.
+set -euo pipefail
+
+# shellcheck disable=SC2034 # the settings read `host`
+readonly settings=$1 host=$2 root=$3
+
+# The settings set these variables, and call these functions.
+ssh_user=root grub_args='' declared_keys=''
+declare -A declared_mounts=()
+ssh_key() { declared_keys+=$1$'\n'; }
+disk() { declared_mounts[$1]=yes; }
+
+# Prints each word on the standard input that looks like a key, so that neither an option nor a comment can hide one.
+print_keys() {
+  awk '$1 !~ /^#/ { for (i = 1; i <= NF; ++i) if (match($i, "^AAAA[A-Za-z0-9+/=]+")) print substr($i, 1, RLENGTH) }' |
+    sort --unique
+}
+
+compare_keys() {
+  local file declared present key
+  file=$(awk -F : -v user="$ssh_user" '$1 == user { print $6 }' "$root/etc/passwd")/.ssh/authorized_keys
+  declared=$(print_keys <<<"$declared_keys")
+  present=$(print_keys 2>/dev/null <"$root$file") || present=''
+  for key in $(comm -23 <(echo "$declared") <(echo "$present")); do
+    echo "the SSH key ...${key: -12} is missing; add it to $file"
+  done
+  for key in $(comm -13 <(echo "$declared") <(echo "$present")); do
+    echo "the SSH key ...${key: -12} is not in \`ssh_keys\`; declare it, or remove it from $file"
+  done
+}
+
+compare_disks() {
+  local mount
+  for mount in "${!declared_mounts[@]}"; do
+    if ! mountpoint --quiet -- "$root$mount"; then
+      echo "no disk is mounted at $mount; only an installation sets up a new one"
+    fi
+  done
+}
+
+# GRUB adds quotes and backslashes, so the comparison ignores them.
+compare_kernel_arguments() {
+  local present argument
+  local -a declared
+  eval "declared=($grub_args)"
+  present=" $(<"$root/proc/cmdline") "
+  for argument in "${declared[@]}"; do
+    if [[ ${present//[\"\\]/} != *" ${argument//\\/} "* ]]; then
+      echo "the kernel lacks the argument $argument; only an installation adds it"
+    fi
+  done
+}
+
+# shellcheck source=/dev/null # generated for each group
+source "$settings"
+compare_keys
+compare_disks
+compare_kernel_arguments
+END_OF_RUNTIME_FILE
+
 # ==== deploy/encryption.sh ============================================================================================
 add_runtime_file deploy/encryption.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -1525,7 +1589,7 @@ import common/capture common/files common/lists common/messages common/outcomes 
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/facts host/firewall host/inventory host/isolation host/memory host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/traffic proxy/outcomes proxy/health deploy/reinstall
-import host/adoptions deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
+import host/adoptions host/timers deploy/encryption deploy/forks deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -1567,6 +1631,7 @@ probe() {
     read_volume_states
     report_volume_states
     report_containers
+    report_stray_timers
     report_proxies
     report_route_tables
     if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
@@ -1750,6 +1815,22 @@ report_containers() {
   done
 }
 
+# Reports an absent container for each scheduled job that has none, as after `docker container prune`, and whose script
+# has not run. Otherwise the caller would not find a deleted job, and its timer would keep running it.
+report_stray_timers() {
+  local file name
+  [[ -n $has_inventory ]] || return 0
+  for file in "${path_of[claim]%/*}"/*; do
+    name=${file##*/}
+    if has_timer "$name" && ! is_listed "$name" "${service_of[@]}" "${probed_names[@]}"; then
+      report_string service "$name"
+      report_records "$name"
+      report_string health absent
+      print_report container "$name"
+    fi
+  done
+}
+
 # report_records SERVICE: adds the state that must follow a service or a job to another host.
 report_records() {
   local file=${path_of[jobs]/<service>/$1}/last-success
@@ -1880,12 +1961,15 @@ import deploy/reboot deploy/reinstall_blockers deploy/session host/inventory hos
 # Reports the image of a host that herdc has installed, and the blockers that have been found.
 report_os() {
   local name id
-  local -a degraded
+  local -a drift
   [[ -r $os_file ]] && read -r name id _ <"$os_file" || return 0
-  mapfile -t degraded < <(print_degraded_arrays)
+  mapfile -t drift < <(
+    print_degraded_arrays || true # a kernel without RAID has no /proc/mdstat
+    print_outdated_settings
+  )
   report_string summary "$name"
   report_string image "$id"
-  report_list drift "${degraded[@]}"
+  report_list drift "${drift[@]}"
   report_list notes "${reinstall_blockers[@]}"
   print_report os "$host"
 }
@@ -1894,6 +1978,14 @@ report_os() {
 print_degraded_arrays() {
   awk '/^md/ { name = $1 }
     /\[U*_[U_]*\]/ { print "the RAID array " name " is degraded" }' "$system_root/proc/mdstat" 2>/dev/null
+}
+
+# Prints the differences from the installer's settings, if the caller has sent them. No deployment applies those.
+print_outdated_settings() {
+  local settings=$work/herd/settings.sh
+  [[ -f $settings ]] || return 0
+  bash --norc -c "${runtime_files['deploy/compare_installation.sh']}" - "$settings" "$host" "$system_root" ||
+    echo "its SSH keys, disks and kernel arguments cannot be compared"
 }
 
 # Reports why this host cannot be reinstalled.
@@ -2273,9 +2365,8 @@ deliver() {
   remove_unused_releases
 }
 
-# Closes the directories that can hold private configuration files, also if an earlier version has created them. The
-# group `docker` has the rights of root anyway, and may run the scripts with --status. Containers do not pass through
-# these directories to reach their mounts.
+# Closes the directories that can hold private configuration files. The group `docker` has the rights of root anyway,
+# and may run the scripts with --status. Containers do not pass through these directories to reach their mounts.
 protect_releases() {
   local -a closed=("${releases%/*}" "${path_of[storage]%/*}")
   if [[ -d ${path_of[first_boot]} ]]; then

@@ -445,7 +445,7 @@ declare -gA container_named=() # the ID of each name
 #   label.NAME          a label
 #   mounts              the numbers of its writable mounts, such as "0 2", apart from any tmpfs and herdc's /etc/hosts
 #   all_mounts          the same with the read-only ones, apart from the guards
-#   guards              those of the mounts below `guard_targets`; see service/disk_guards.sh
+#   guards              those of the mounts below `guard_targets`; see service/volumes/disk_guards.sh
 #   mount.NUMBER.FIELD  the `type`, `source` and `target` of a mount, and the `volume` if it is a Docker volume
 declare -gA container=()
 
@@ -491,9 +491,6 @@ add_container() {
 
 # is_running_state STATE: tests whether a container in this state has a process, or will have one by itself.
 is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
-
-# is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
-is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
 
 # has_finished ID: tests whether an inspected container has exited with status 0 by itself.
 has_finished() {

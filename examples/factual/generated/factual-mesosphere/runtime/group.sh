@@ -9,7 +9,7 @@ add_runtime_file group/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # core/GROUP-up.sh, which runs the scripts of all services on this host.
 import common/entries common/files common/lists common/messages common/paths common/project common/report
-import common/this_host docker/client group/orphans group/watcher host/ownership service/options
+import common/this_host docker/client group/orphans group/watcher host/ownership service/container/options
 
 # Set by the script.
 group=''        # the name of the group of machines
@@ -230,9 +230,9 @@ END_OF_RUNTIME_FILE
 add_runtime_file group/orphans.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/report common/this_host docker/containers
-import host/adoptions host/inventory host/timers
-import service/containers service/gate service/names service/options service/removal service/settings
+import common/lists common/messages common/paths common/report common/this_host docker/containers host/adoptions
+import host/inventory host/timers service/container/containers service/container/options service/container/settings
+import service/network/names service/gate service/removal
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
 # that to one service, unless it is empty. DECLARED are the services of this host. Returns the worst status.
@@ -347,9 +347,9 @@ END_OF_RUNTIME_FILE
 add_runtime_file group/retire.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
-import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/adoptions host/firewall host/holds host/inventory host/lifetimes host/ownership host/records
-import host/volume_files encryption/files encryption/stages service/options common/flush
+import common/messages common/paths common/project common/this_host docker/client group/orphans host/adoptions
+import host/firewall host/holds host/inventory host/lifetimes host/ownership host/records host/volume_files
+import encryption/files encryption/stages service/container/options common/flush
 
 retire_usage() {
   cat <<END

@@ -746,7 +746,7 @@ recorded_volume_name() {
 find_data() {
   local service_name=$1 storage=$2 name=${3:--}
   if is_anonymous "$storage"; then
-    return 1 # service/anonymous_volumes.sh keeps those
+    return 1 # service/volumes/anonymous_volumes.sh keeps those
   fi
   if recorded_volume_name "$service_name" "$storage" && [[ $REPLY != - ]]; then
     name=$REPLY
@@ -1787,20 +1787,8 @@ load_chains() {
         echo "-A HERD-$hook -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN"
       done
       printf '%s\n' "$rules" COMMIT
-    } | "$program-restore" --wait --noflush || return
+    } | "$program-restore" --wait --noflush
   fi
-  remove_filter_chains "$program"
-}
-
-# remove_filter_chains iptables|ip6tables: removes the chains that earlier versions had in the table `filter`.
-remove_filter_chains() {
-  local program=$1 jump
-  "$program" --wait -S HERD-INPUT &>/dev/null || return 0
-  for jump in INPUT:HERD-INPUT DOCKER-USER:HERD-FORWARD; do
-    "$program" --wait -D "${jump%:*}" -j "${jump#*:}" 2>/dev/null
-    "$program" --wait -F "${jump#*:}" && "$program" --wait -X "${jump#*:}"
-  done
-  return 0
 }
 
 # list_table PROGRAM/TABLE: prints its chains as "-N CHAIN", and its rules.
@@ -2402,6 +2390,7 @@ add_runtime_file host/records.sh <<'END_OF_RUNTIME_FILE'
 #   claim              the IDs of the service's containers, and the name of one whose ID is not known yet
 #   volumes            "VOLUME PATH" for each directory or Docker volume that the service has written to
 #   anonymous_volumes  "VOLUME TARGET" for each anonymous volume of the service
+#   data_versions      "VARIABLE VALUE" for each variable of the image that identifies the format of its data
 #   drained_host       `temporary` if the host is expected back
 import common/files common/messages common/paths
 
@@ -2891,11 +2880,17 @@ import common/messages common/paths host/ownership
 # timer_name JOB: returns the name of a job's units, without their suffix, in REPLY.
 timer_name() { REPLY=herd-$first_name-job-$1; }
 
+# has_timer JOB
+has_timer() {
+  timer_name "$1"
+  [[ -e $unit_directory/$REPLY.timer ]]
+}
+
 # remove_timer JOB: stops and deletes the units of a job, if it has any.
 remove_timer() {
+  has_timer "$1" || return 0
   timer_name "$1"
   local name=$REPLY
-  [[ -e $unit_directory/$name.timer ]] || return 0
   systemctl disable --quiet --now "$name.timer" || die "$failed" "failed to stop $name.timer"
   systemctl reset-failed "$name.service" 2>/dev/null || true
   rm -f -- "$unit_directory/$name".{service,timer}

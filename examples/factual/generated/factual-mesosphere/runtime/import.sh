@@ -81,7 +81,7 @@ remove_module_directory() {
 run_module() {
   imported_modules[$1]=yes
   if [[ -z ${runtime_files[$1.sh]+set} ]]; then
-    load_folder "${1%/*}"
+    load_folder "${1%%/*}"
   fi
   if [[ -n $module_directory ]] && copy_module "$1.sh" "${runtime_files[$1.sh]}" 2>/dev/null; then
     # shellcheck source=/dev/null # each module is checked separately
@@ -92,7 +92,19 @@ run_module() {
 }
 
 # copy_module PATH TEXT
-copy_module() { printf '%s\n' "$2" >"$module_directory/$1"; }
+copy_module() {
+  if [[ ! -d $module_directory/${1%/*} ]]; then
+    create_subfolders || return
+  fi
+  printf '%s\n' "$2" >"$module_directory/$1"
+}
+
+# Creates the directories of all loaded files at once, which saves a process for each subfolder.
+create_subfolders() {
+  local -a paths=("${!runtime_files[@]}")
+  paths=("${paths[@]/#/"$module_directory"/}")
+  command -p mkdir -p -- "${paths[@]%/*}"
+}
 
 # load_folder FOLDER: adds its files to `runtime_files`.
 load_folder() {

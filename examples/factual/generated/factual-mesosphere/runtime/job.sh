@@ -8,8 +8,8 @@
 add_runtime_file job/contents.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # What the jobs that make and restore backups have to do with the contents of volumes; see host/contents.sh.
-import common/lists common/messages docker/containers host/contents host/data
-import job/definition job/results service/contents service/options service/settings service/volumes
+import common/lists common/messages docker/containers host/contents host/data job/definition job/results
+import service/container/options service/container/settings service/volumes/contents service/volumes/volumes
 
 unfilled_storage=() # the result of find_unfilled_volumes
 
@@ -106,8 +106,9 @@ add_runtime_file job/decision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
 import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
-import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
-import service/options service/settings service/volumes
+import service/container/changes service/container/containers service/container/definition service/container/options
+import service/container/settings service/inputs/inputs service/network/isolation service/volumes/data_guards
+import service/volumes/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 
@@ -263,8 +264,8 @@ add_runtime_file job/definition.sh <<'END_OF_RUNTIME_FILE'
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
 #   interrupted   the ID of the last container that a shutdown has stopped
-import common/files common/messages common/paths host/ownership
-import service/definition service/description service/image service/inputs service/settings
+import common/files common/messages common/paths host/ownership service/container/definition
+import service/container/description service/container/image service/container/settings service/inputs/inputs
 
 # The settings that only the script of a job has.
 image_source=''   # identifies the source of the image; empty if it is unknown
@@ -323,7 +324,7 @@ add_runtime_file job/guard.sh <<'END_OF_RUNTIME_FILE'
 # refuse an empty volume that has backups, and to give the backups to the current copy of the data.
 #
 # Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
-import service/options service/settings
+import service/container/options service/container/settings
 
 is_guard() { ((${#guarded_volumes[@]} > 0)); }
 
@@ -346,15 +347,42 @@ find_guard_argument() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== job/inputs.sh ===================================================================================================
+add_runtime_file job/inputs.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Keeping the configuration files and secrets of a run unchanged while a deployment updates its job.
+import common/flush common/messages common/paths service/container/settings
+
+# Leaves the installed copies to the running container, and puts duplicates in their place. A mount follows its source
+# when that is renamed.
+detach_run_inputs() {
+  local kind copies detached
+  for kind in config secrets; do
+    copies=${path_of[$kind]/<service>/$service}
+    detached=${path_of[run_$kind]/<service>/$service}
+    [[ -d $copies && ! -e $detached ]] || continue # an earlier deployment may have overtaken the same run
+    { rm -rf -- "$copies.aside" && cp -a -- "$copies" "$copies.aside"; } || die "$failed" "cannot copy $copies"
+    flush_trees "$copies.aside"
+    { mv -T -- "$copies" "$detached" && mv -T -- "$copies.aside" "$copies"; } || die "$failed" "cannot replace $copies"
+  done
+}
+
+# Deletes the copies that detach_run_inputs has left to a run, which must have ended.
+remove_run_inputs() {
+  rm -rf -- "${path_of[run_config]/<service>/${service:?}}" "${path_of[run_secrets]/<service>/$service}"
+}
+END_OF_RUNTIME_FILE
+
 # ==== job/main.sh =====================================================================================================
 add_runtime_file job/main.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
 import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush job/contents
-import job/decision job/definition job/guard job/outcomes job/results job/run job/timer service/contents
-import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
-import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
-import service/settings service/status service/volumes
+import job/decision job/definition job/guard job/inputs job/outcomes job/results job/run job/timer
+import service/container/changes service/container/definition service/container/image service/container/options
+import service/container/settings service/inputs/copies service/inputs/inputs service/network/isolation
+import service/network/network service/volumes/contents service/volumes/data_guards service/volumes/volumes
+import service/begin service/exec service/incoming service/print service/reports service/status
 
 job_usage() {
   cat <<END
@@ -548,6 +576,9 @@ update_job_inputs() {
   if find_input_changes || [[ -z $desired_inputs && -e ${path_of[state]/<service>/$service} ]]; then
     prepare_network # for the validation of the files
     stage_inputs
+    if [[ $run_state == running ]]; then
+      detach_run_inputs
+    fi
     install_inputs
     commit_inputs
   fi
@@ -631,11 +662,12 @@ add_runtime_file job/outcomes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
-import common/messages common/outcomes common/waiting docker/containers job/decision job/results job/timer
-import service/containers service/contents
-import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
+import common/messages common/outcomes common/waiting docker/containers job/decision job/definition job/results
+import job/timer service/container/containers service/container/settings service/inputs/inputs service/network/network
+import service/network/unreferenced service/volumes/contents service/volumes/data_guards service/outcomes
 
 readonly max_run_hours=24
+readonly timeout_grace_seconds=60 # for a script to notice the timeout
 
 # Runs all checks of the job, after decide_job.
 check_job_outcomes() {
@@ -643,7 +675,10 @@ check_job_outcomes() {
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
-  if [[ $job == scheduled ]]; then
+  if has_lost_timeout; then
+    report_check "$service" duration '' \
+      "the present run has outlasted its script and its \`timeout\`; \`herdc run $(quoted "$service")\` stops it"
+  elif [[ $job == scheduled ]]; then
     check_run_duration
   fi
   # Only root can read the secrets.
@@ -654,6 +689,14 @@ check_job_outcomes() {
     error=${error##*"$script_name: "}
     report_check "$service" start '' "the job could not start now: ${error/; nothing was changed/}"
   fi
+}
+
+# Tests whether a run has exceeded its timeout, and no script is stopping it. One that does records the failure first.
+has_lost_timeout() {
+  local id=${id_of[$service]-}
+  [[ $run_state == running && $id != "${last_run[id]}" ]] && ((timeout_seconds > 0)) || return 1
+  seconds_since "${container[$id.started]}"
+  ((REPLY > timeout_seconds + timeout_grace_seconds))
 }
 
 # Reports the check `duration`. Runs never overlap, so one that hangs suppresses all later ones.
@@ -687,8 +730,8 @@ add_runtime_file job/results.sh <<'END_OF_RUNTIME_FILE'
 #
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
-import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings docker/flush docker/restarts
+import common/files common/waiting docker/containers host/inventory job/definition service/container/containers
+import service/container/description service/container/settings docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -843,9 +886,9 @@ add_runtime_file job/run.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
-import host/removal job/contents job/definition job/results
-import service/containers service/create service/data_guards service/definition service/gate service/health
-import service/isolation service/lock service/secrets service/settings
+import host/removal job/contents job/definition job/inputs job/results service/container/containers
+import service/container/definition service/container/lock service/container/settings service/inputs/secrets
+import service/network/isolation service/volumes/data_guards service/create service/gate service/health
 
 run_lock='' # the file descriptor of the lock that is held during a run
 
@@ -944,6 +987,7 @@ finish_run() {
   if [[ $run_state == ended ]]; then
     record_run
   fi
+  remove_run_inputs
 }
 
 # wait_for_container ID: returns 124 once the job's timeout has passed, counted from the start of the container.
@@ -973,8 +1017,8 @@ END_OF_RUNTIME_FILE
 add_runtime_file job/timer.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The systemd timer of a scheduled job.
-import common/files common/lists common/messages common/paths common/project common/this_host host/timers
-import job/definition service/changes service/settings
+import common/files common/lists common/messages common/paths common/project common/this_host host/timers job/definition
+import service/container/changes service/container/settings
 
 # Exits unless this host can run the job's schedule.
 require_timers() {

@@ -68,7 +68,7 @@ add_runtime_file proxy/checks.sh <<'END_OF_RUNTIME_FILE'
 # so its next result can be a whole `interval` away, and it knows only the checks of its running configuration.
 #
 # A CHECK is the string "IP:PORT", which only opens a connection, or "IP:PORT PATH HOST_HEADER STATUSES".
-import docker/answers docker/processes proxy/haproxy_api proxy/route_table proxy/routes
+import common/lists docker/answers docker/processes proxy/haproxy_api proxy/route_table proxy/routes
 
 # passes_checks PROXY CHECK...: tests whether all of the checks succeed.
 passes_checks() {
@@ -115,11 +115,16 @@ is_expected_status() {
 # find_request present|next ROUTE: returns " PATH HOST_HEADER STATUSES" in REPLY, or the empty string if the check of
 # the route only opens a connection.
 find_request() {
-  local route=$2 table backend field request=''
+  local route=$2 table
   locate_table "$1" "$route"
   table=$REPLY
   find_backend "$route"
-  backend=$REPLY
+  find_request_in "$table" "$REPLY"
+}
+
+# find_request_in TABLE BACKEND: works like find_request for any route table.
+find_request_in() {
+  local table=$1 backend=$2 field request=''
   for field in path host status; do
     find_field "$table" check "$backend" "$field"
     request+=${REPLY:+ $REPLY}
@@ -138,6 +143,34 @@ passes_next_check() {
   else
     resolve_in_proxy "$proxy" "$target" && passes_checks "$proxy" "$REPLY$request"
   fi
+}
+
+# may_pass_check TABLE BACKEND ADDRESSES: tests whether a server of a route at one of ADDRESSES, which has one on each
+# line, passes the HTTP check. Also succeeds if that check cannot be reproduced. The host sends it, because an isolated
+# proxy may reach these servers only after its update.
+may_pass_check() {
+  local table=$1 backend=$2 request key target code
+  local -a addresses keys
+  mapfile -t addresses <<<"$3"
+  find_request_in "$table" "$backend"
+  request=$REPLY
+  [[ -n $request ]] && has_field "$table" route "$backend" reproducible || return 0
+
+  list_rows "$table" server keys
+  for key in "${keys[@]}"; do
+    find_field "$table" server "$key" address
+    target=$REPLY
+    [[ $key == "$backend"/* ]] || continue
+    is_listed "$target" "${addresses[@]}" || continue
+    [[ $target =~ ^[0-9.:]+$ ]] || return 0 # the proxy may resolve a name differently
+    find_field "$table" server "$key" check_port
+    target=${target%:*}:${REPLY:-${target##*:}}
+    code=$(LC_ALL=C perl -e "${runtime_files['proxy/send_checks.pl']}" -- "$target$request") || continue
+    if is_expected_status "$code" "${request##* }"; then
+      return 0
+    fi
+  done
+  return 1
 }
 
 # --- In place of HAProxy's next check ---
@@ -847,16 +880,21 @@ read_excluded_hosts() {
 # --- Reloads ---
 
 # require_new_servers PROXY TABLE: exits with status 3 if TABLE would move a working route to servers of which none
-# accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
+# works. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
-  local proxy=$1 table=$2 backend targets route
-  local hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
+  local proxy=$1 table=$2 backend targets listening failure route hint
+  hint="to reload anyway, pass $(quoted "--skip-route-check=$proxy")"
   while read -r backend targets; do
-    if [[ -z $(print_listening "$targets") ]]; then
-      route=$(describe_route "$proxy/$backend")
-      postpone_for_proxy "$proxy" \
-        "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
+    listening=$(print_listening "$targets")
+    if [[ -z $listening ]]; then
+      failure='no new one accepts connections'
+    elif ! may_pass_check "$table" "$backend" "$listening"; then
+      failure='no new one passes its health check'
+    else
+      continue
     fi
+    route=$(describe_route "$proxy/$backend")
+    postpone_for_proxy "$proxy" "$route keeps its servers, because $failure: $targets ($hint)"
   done < <(print_moved_routes "$proxy" "$table")
 }
 

@@ -4,245 +4,15 @@
 # The folder `service` of herdc's runtime, which import.sh loads. The line number in an error counts from
 # the start of its module.
 
-# ==== service/adoptable.sh ============================================================================================
-add_runtime_file service/adoptable.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Checking that adopting an unmanaged container loses nothing and can be rolled back.
-import common/lists common/messages docker/answers docker/containers docker/volumes host/data host/inventory
-import service/completion service/containers service/definition service/options service/phase service/settings
-
-may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
-
-# Exits if an adoption was requested, but there is nothing to adopt or it is not safe.
-require_adoptable() {
-  local id=${id_of[$service]-}
-  [[ -n ${options[adopt]} ]] || return 0
-  may_adopt=yes
-  if is_adoption_unfinished || exists "$service.prev"; then
-    return 0 # recovery.sh comes first
-  fi
-
-  require_same_project
-  if [[ ${options[adopt]} == any && (-z $id || -n ${service_of[$id]-}) ]]; then
-    may_adopt=''
-    return 0
-  fi
-  [[ -n $id ]] ||
-    die "$could_not_run" "there is no container $service to adopt; nothing was changed." \
-      "If it has another name, run \`docker rename NAME $(quoted "$service")\` first"
-  if is_managed "$id"; then
-    return 0
-  fi
-
-  inspect_role "$service"
-  [[ ${container[$id.auto_remove]} != true ]] ||
-    die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a" \
-      "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
-  require_same_mounts "$id"
-  require_whole_project
-  if ! seems_completed "$id"; then # its successor does the same work again
-    require_no_changed_files "$id"
-  fi
-}
-
-# require_same_mounts ID: exits if the service lacks a writable mount of the unmanaged container.
-require_same_mounts() {
-  local id=$1 number storage target ours
-  for number in ${container[$id.mounts]}; do
-    target=${container[$id.mount.$number.target]}
-    mounted_storage "$id" "$number"
-    storage=$REPLY
-    mount_source "$target"
-    ours=$REPLY
-    if is_same_storage "$storage" "$ours" || is_listed "$target" "${dropped_mounts[@]}"; then
-      continue
-    elif is_anonymous "$storage"; then
-      continue # anonymous_volumes.sh keeps it
-    elif [[ ${container[$id.mount.$number.type]} == volume ]]; then
-      # Its directory is no substitute: `docker volume prune` would delete a volume that is only bind-mounted.
-      die "$could_not_run" "container $service keeps $target in the Docker volume $storage; nothing was changed." \
-        "Mount a volume with \`external { driver = \"local\", name = \"$storage\" }\` there," \
-        "or copy the data and use" \
-        "$(service_option "$service" "--drop-mount=$target")"
-    elif [[ -n $ours ]]; then
-      die "$could_not_run" "container $service mounts $target from $storage, but the service declares $ours;" \
-        "nothing was changed. Declare the existing path, or move the data and use" \
-        "$(service_option "$service" "--drop-mount=$target")"
-    fi
-    die "$could_not_run" "container $service writes to $storage at $target, which the service does not mount;" \
-      "nothing was changed. Mount it, or use" \
-      "$(service_option "$service" "--drop-mount=$target")"
-  done
-}
-
-# Exits if a running container of the Compose project would be left behind, where it could no longer reach the others.
-require_whole_project() {
-  local project id
-  [[ ${adopts[0]-} == */* ]] || return 0
-  project=${adopts[0]%%/*}
-  for id in $(find_unmanaged "$project/"); do
-    if [[ -z ${predecessors[$id]-} ]] && is_running "$id"; then
-      die "$could_not_run" "container ${container[$id.name]} is part of the Compose project $project, but no service" \
-        "adopts it; nothing was changed. Add such a service, or stop the container"
-    fi
-  done
-}
-
-# Exits if the Compose project is not on the host, but one with the same services is. That was started under another
-# name, so its data is in other volumes than the service declares.
-require_same_project() {
-  local project other entry label=com.docker.compose.project
-  [[ ${adopts[0]-} == */* && ${#predecessors[@]} == 0 ]] && ! exists "$service" || return 0
-  project=${adopts[0]%%/*}
-  while read -r other; do
-    [[ $other != "$project" ]] || continue
-    for entry in "${adopts[@]% *}"; do
-      [[ -n $(find_unmanaged "$other/${entry#*/}") ]] || continue 2
-    done
-    die "$could_not_run" "$service adopts the Compose project $project, but this host has its services in the project" \
-      "$other; nothing was changed. Import it again with COMPOSE_PROJECT_NAME=$other," \
-      "or remove \`adopts\` if it is unrelated"
-  done < <(docker ps --all --filter "label=$label" --format "{{.Label \"$label\"}}" | sort -u)
-}
-
-# require_no_changed_files ID: exits if the container has changed files that the new one would lack.
-require_no_changed_files() {
-  local id=$1 name=${container[$1.name]} changed
-  if is_listed "$name" "${discarded_containers[@]}" || is_listed "$service" "${discarded_containers[@]}"; then
-    return 0
-  fi
-  changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
-    awk "${runtime_files['service/changed_files.awk']}" | sort) ||
-    die "$could_not_run" "cannot list the changed files of container $name"
-  [[ -z $changed ]] ||
-    die "$could_not_run" "container $name has changed files outside its mounts:" \
-      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $(quoted "$name")\`);" \
-      "nothing was changed. Put them in a volume or in the image, or use $(quoted "--discard-changes=$name")"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/anonymous_volumes.sh ====================================================================================
-add_runtime_file service/anonymous_volumes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Keeping the data that the source does not declare.
-#
-# Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
-# keeps those of its first container instead. They are recorded, because that container may be removed.
-import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
-import service/adoptable service/containers service/definition service/options service/phase service/settings
-
-# The results of find_anonymous_volumes, by the path in the container.
-declare -gA anonymous_volumes=() # the name of each volume that the next container receives
-declare -gA covered_volumes=()   # the directory of each volume that it does not receive, because it has a mount there
-
-# Sets the variables above. Exits if a volume has been deleted.
-find_anonymous_volumes() {
-  local role=$service target name
-  local -A names=() directories=()
-  anonymous_volumes=() covered_volumes=()
-  if exists "$service.prev"; then
-    role=$service.prev
-  elif ! exists "$service" && is_adoption_unfinished; then
-    role=$service.pre-herd
-  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $may_adopt ]] && ! is_adoption_unfinished; then
-    return 0 # `decide` refuses it
-  fi
-
-  read_volume_states
-  if exists "$role"; then
-    inspect_role "$role"
-    read_anonymous_mounts "$REPLY" names directories
-  else
-    read_anonymous_record names
-  fi
-  for target in "${!names[@]}"; do
-    name=${names[$target]}
-    if [[ -z ${directories[$target]-} ]] && inspect_volumes "$name"; then
-      directories[$target]=${docker_volume[$name.mountpoint]}
-    fi
-    sort_anonymous_volume "$target" "$name" "${directories[$target]-}"
-  done
-}
-
-# sort_anonymous_volume TARGET NAME DIRECTORY: DIRECTORY is empty if the volume no longer exists.
-sort_anonymous_volume() {
-  local target=$1 name=$2 directory=$3
-  if is_mount_point "$target"; then
-    if [[ -n $directory ]] && ! has_state "$name" old; then
-      covered_volumes[$target]=$directory
-    fi
-  elif [[ -n $directory ]]; then
-    anonymous_volumes[$target]=$name
-  elif ! is_given_up "$name"; then
-    die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
-      "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
-  fi
-}
-
-# read_anonymous_mounts ID NAMES DIRECTORIES: fills two associative arrays, by target, from an inspected container.
-read_anonymous_mounts() {
-  local id=$1 number target
-  local -n name_at=$2 directory_at=$3
-  for number in ${container[$id.mounts]}; do
-    is_anonymous "${container[$id.mount.$number.volume]}" || continue
-    target=${container[$id.mount.$number.target]}
-    name_at["$target"]=${container[$id.mount.$number.volume]}
-    directory_at["$target"]=${container[$id.mount.$number.source]}
-  done
-}
-
-# read_anonymous_record NAMES: fills an associative array, by target, from the record.
-read_anonymous_record() {
-  local -n recorded_at=$1
-  local file=${path_of[anonymous_volumes]/<service>/$service} name target
-  [[ -f $file ]] || return 0
-  while read -r name target; do
-    if ! is_anonymous "$name" || [[ -z $target ]]; then
-      continue
-    fi
-    recorded_at["$target"]=$name
-  done <"$file"
-}
-
-# anonymous_mount_flags VOLUMES FLAGS: appends to the array FLAGS a flag for each element of the associative array
-# VOLUMES. The target is a quoted field of CSV.
-anonymous_mount_flags() {
-  local -n volume_at=$1 mount_flags=$2
-  local target
-  for target in "${!volume_at[@]}"; do
-    mount_flags+=("--mount=type=volume,source=${volume_at[$target]},\"target=${target//\"/\"\"}\"")
-  done
-}
-
-# record_anonymous_volumes ID: records the volumes of the service's inspected container, once it is certain to stay.
-record_anonymous_volumes() {
-  local -A names=() directories=()
-  read_anonymous_mounts "$1" names directories
-  write_anonymous_record names
-}
-
-# write_anonymous_record NAMES: replaces the record with an associative array, by target.
-write_anonymous_record() {
-  local -n volume_names=$1
-  local target
-  local -a lines=()
-  for target in "${!volume_names[@]}"; do
-    # The image chooses the path. With a line break, it could add an entry for the volume of another service.
-    [[ $target != *$'\n'* ]] || continue
-    lines+=("${volume_names[$target]} $target")
-  done
-  update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
-}
-END_OF_RUNTIME_FILE
-
 # ==== service/begin.sh ================================================================================================
 add_runtime_file service/begin.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
 import common/messages common/this_host docker/client docker/containers host/facts host/inventory host/ownership
-import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
-import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
-import service/contents service/damage
+import service/container/adoptable service/container/containers service/container/definition
+import service/container/description service/container/image service/container/lock service/container/options
+import service/container/settings service/container/stop service/inputs/damage service/inputs/inputs
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/blockers
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -327,7 +97,7 @@ add_runtime_file service/blockers.sh <<'END_OF_RUNTIME_FILE'
 # The other services of this deployment whose running containers have a port or a volume that this one is about to take.
 # `herdc deploy` updates or stops those first.
 import common/lists common/messages common/report docker/containers host/inventory host/storage
-import service/containers service/description service/settings service/volumes
+import service/container/containers service/container/description service/container/settings service/volumes/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {
@@ -430,8 +200,126 @@ require_released_volumes() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/changed_files.awk =======================================================================================
-add_runtime_file service/changed_files.awk <<'END_OF_RUNTIME_FILE'
+# ==== service/container/adoptable.sh ==================================================================================
+add_runtime_file service/container/adoptable.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Checking that adopting an unmanaged container loses nothing and can be rolled back.
+import common/lists common/messages docker/answers docker/containers docker/volumes host/data host/inventory
+import service/container/completion service/container/containers service/container/definition service/container/options
+import service/container/phase service/container/settings
+
+may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
+
+# Exits if an adoption was requested, but there is nothing to adopt or it is not safe.
+require_adoptable() {
+  local id=${id_of[$service]-}
+  [[ -n ${options[adopt]} ]] || return 0
+  may_adopt=yes
+  if is_adoption_unfinished || exists "$service.prev"; then
+    return 0 # recovery.sh comes first
+  fi
+
+  require_same_project
+  if [[ ${options[adopt]} == any && (-z $id || -n ${service_of[$id]-}) ]]; then
+    may_adopt=''
+    return 0
+  fi
+  [[ -n $id ]] ||
+    die "$could_not_run" "there is no container $service to adopt; nothing was changed." \
+      "If it has another name, run \`docker rename NAME $(quoted "$service")\` first"
+  if is_managed "$id"; then
+    return 0
+  fi
+
+  inspect_role "$service"
+  [[ ${container[$id.auto_remove]} != true ]] ||
+    die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a" \
+      "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
+  require_same_mounts "$id"
+  require_whole_project
+  if ! seems_completed "$id"; then # its successor does the same work again
+    require_no_changed_files "$id"
+  fi
+}
+
+# require_same_mounts ID: exits if the service lacks a writable mount of the unmanaged container.
+require_same_mounts() {
+  local id=$1 number storage target ours
+  for number in ${container[$id.mounts]}; do
+    target=${container[$id.mount.$number.target]}
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    mount_source "$target"
+    ours=$REPLY
+    if is_same_storage "$storage" "$ours" || is_listed "$target" "${dropped_mounts[@]}"; then
+      continue
+    elif is_anonymous "$storage"; then
+      continue # anonymous_volumes.sh keeps it
+    elif [[ ${container[$id.mount.$number.type]} == volume ]]; then
+      # Its directory is no substitute: `docker volume prune` would delete a volume that is only bind-mounted.
+      die "$could_not_run" "container $service keeps $target in the Docker volume $storage; nothing was changed." \
+        "Mount a volume with \`external { driver = \"local\", name = \"$storage\" }\` there," \
+        "or copy the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
+    elif [[ -n $ours ]]; then
+      die "$could_not_run" "container $service mounts $target from $storage, but the service declares $ours;" \
+        "nothing was changed. Declare the existing path, or move the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
+    fi
+    die "$could_not_run" "container $service writes to $storage at $target, which the service does not mount;" \
+      "nothing was changed. Mount it, or use" \
+      "$(service_option "$service" "--drop-mount=$target")"
+  done
+}
+
+# Exits if a running container of the Compose project would be left behind, where it could no longer reach the others.
+require_whole_project() {
+  local project id
+  [[ ${adopts[0]-} == */* ]] || return 0
+  project=${adopts[0]%%/*}
+  for id in $(find_unmanaged "$project/"); do
+    if [[ -z ${predecessors[$id]-} ]] && is_running "$id"; then
+      die "$could_not_run" "container ${container[$id.name]} is part of the Compose project $project, but no service" \
+        "adopts it; nothing was changed. Add such a service, or stop the container"
+    fi
+  done
+}
+
+# Exits if the Compose project is not on the host, but one with the same services is. That was started under another
+# name, so its data is in other volumes than the service declares.
+require_same_project() {
+  local project other entry label=com.docker.compose.project
+  [[ ${adopts[0]-} == */* && ${#predecessors[@]} == 0 ]] && ! exists "$service" || return 0
+  project=${adopts[0]%%/*}
+  while read -r other; do
+    [[ $other != "$project" ]] || continue
+    for entry in "${adopts[@]% *}"; do
+      [[ -n $(find_unmanaged "$other/${entry#*/}") ]] || continue 2
+    done
+    die "$could_not_run" "$service adopts the Compose project $project, but this host has its services in the project" \
+      "$other; nothing was changed. Import it again with COMPOSE_PROJECT_NAME=$other," \
+      "or remove \`adopts\` if it is unrelated"
+  done < <(docker ps --all --filter "label=$label" --format "{{.Label \"$label\"}}" | sort -u)
+}
+
+# require_no_changed_files ID: exits if the container has changed files that the new one would lack.
+require_no_changed_files() {
+  local id=$1 name=${container[$1.name]} changed
+  if is_listed "$name" "${discarded_containers[@]}" || is_listed "$service" "${discarded_containers[@]}"; then
+    return 0
+  fi
+  changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
+    awk "${runtime_files['service/container/changed_files.awk']}" | sort) ||
+    die "$could_not_run" "cannot list the changed files of container $name"
+  [[ -z $changed ]] ||
+    die "$could_not_run" "container $name has changed files outside its mounts:" \
+      "$(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $(quoted "$name")\`);" \
+      "nothing was changed. Put them in a volume or in the image, or use $(quoted "--discard-changes=$name")"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/changed_files.awk =============================================================================
+add_runtime_file service/container/changed_files.awk <<'END_OF_RUNTIME_FILE'
 # Prints the files that matter among those that a container has changed. The input is the output of `docker diff`, and
 # "M PATH" for each path that Docker itself has created. Docker also lists the parents of each change.
 
@@ -452,8 +340,8 @@ END {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/changes.sh ==============================================================================================
-add_runtime_file service/changes.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/container/changes.sh ====================================================================================
+add_runtime_file service/container/changes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The list of differences between the host and the script, which explains an action to the user.
 import common/messages docker/flags
@@ -600,12 +488,12 @@ split_setting() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/completion.sh ===========================================================================================
-add_runtime_file service/completion.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/container/completion.sh =================================================================================
+add_runtime_file service/container/completion.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Services that run once, such as one that initializes a volume. They declare `completes`.
-import common/files common/paths docker/containers docker/restarts
-import service/containers service/phase service/settings service/stop
+import common/files common/paths docker/containers docker/restarts service/container/containers service/container/phase
+import service/container/settings service/container/stop
 
 may_complete() { [[ -n $completes ]]; }
 
@@ -644,8 +532,8 @@ has_previous_completed() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/containers.sh ===========================================================================================
-add_runtime_file service/containers.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/container/containers.sh =================================================================================
+add_runtime_file service/container/containers.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The containers of this service. Their names tell their roles:
 #
@@ -658,7 +546,7 @@ add_runtime_file service/containers.sh <<'END_OF_RUNTIME_FILE'
 #
 # A container is "managed" if the host's records assign it to this service. Others are changed only by an adoption.
 import common/messages common/project common/waiting docker/containers docker/networks host/inventory
-import service/phase service/settings
+import service/container/phase service/container/settings
 
 declare -gA id_of=()        # by role, which is one of the names above
 renamed=''                  # the present name of the container in the role SERVICE, if it has another one
@@ -811,142 +699,1974 @@ find_predecessors() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/contents.sh =============================================================================================
-add_runtime_file service/contents.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/container/definition.sh =================================================================================
+add_runtime_file service/container/definition.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
-# Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
-import common/lists common/messages common/outcomes common/paths common/report common/this_host
-import docker/containers host/contents host/data
-import service/changes service/containers service/options service/settings service/volumes
+# The parts of the script's `docker run` command on this host.
+import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/container/settings
 
-# is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
-# leaves that to a service that writes to it.
-is_recorded_volume() {
-  local i=$1
-  [[ ${volume[$i.name]} != - && -n ${volume[$i.is_writable]} && ${volume[$i.type]} =~ ^(directory|named)$ ]] || return 1
-  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+flags=()                  # all flags but --detach and --name
+plain_flags=()            # the same without the variables that contain secrets
+declare -gA flag_value=() # the last value of each flag, by its name
+image=''                  # the reference of the image
+args=()                   # the arguments that follow it
+joined_networks=()        # Docker's names of the service's networks; the command has the first one
+host_entries=()           # NAME:ADDRESS for each name that the container resolves without DNS
+has_names_file=''         # `yes` if it mounts those as /etc/hosts; otherwise they are --add-host flags
+moved_names=()            # the entries that override those of this script; see host/moved_names.sh
+
+# Sets `joined_networks`. Their names depend on the deployment's first name on this host; see host/networks.sh.
+name_networks() {
+  local entry
+  joined_networks=()
+  for entry in "${networks[@]}"; do
+    case $entry in
+      default) joined_networks+=("herd-$first_name") ;;
+      external:*) joined_networks+=("${entry#*:}") ;;
+      *) joined_networks+=("herd-${first_name}_${entry/:/_}") ;;
+    esac
+  done
 }
 
-# record_volume INDEX: updates the record of a volume, and sets `contents`.
-record_volume() {
-  local i=$1 kind=single
-  if [[ -n ${volume[$i.is_transient]} ]]; then
-    kind=transient
-  elif [[ -n ${volume[$i.is_replicated]} ]] && ((${#hosts[@]} > 1)); then
-    kind=replicated
+# load_definition [ARG...]: runs the script's `definition`, and sets the variables above. Appends the ARGs to `args`.
+load_definition() {
+  local i=2 # after `docker run`
+  definition
+  name_networks
+  flags=() plain_flags=() flag_value=() host_entries=("${host_names[@]}") has_names_file=''
+  for (( ; i < ${#run_command[@]}; ++i)); do
+    [[ ${run_command[i]} == --* ]] || break
+    add_flag "${run_command[i]}"
+  done
+  image=${run_command[i]}
+  args=("${run_command[@]:i+1}" "$@")
+  add_group_entries
+  apply_moved_names
+}
+
+# add_flag FLAG
+add_flag() {
+  local flag=$1 value=${1#*=} name=${1%%=*}
+  case $flag in
+    --detach | --name=*) return 0 ;;
+    --network=*)
+      value=${joined_networks[0]:-$value} # it differs from the script's only after a take-over
+      flag=--network=$value
+      ;;
+    --add-host=*) host_entries+=("$value") ;;
+    "--mount=type=bind,source=${path_of[mounted_names]/<service>/$service},target=/etc/hosts"*) has_names_file=yes ;;
+  esac
+
+  flags+=("$flag")
+  flag_value[${name#--}]=$value
+  if [[ $name != --env ]] || ! is_listed "${value%%=*}" "${assembled_env[@]}"; then
+    plain_flags+=("$flag")
   fi
-  record_contents "${volume_storage[i]}" "${volume[$i.name]}" "$kind"
 }
 
-# Updates the records of all volumes.
-record_volume_contents() {
-  local i
-  for i in "${!volume_storage[@]}"; do
-    if is_recorded_volume "$i"; then
-      record_volume "$i"
+# Adds the hosts of `host_name_groups` to `host_entries`.
+add_group_entries() {
+  local name
+  ((${#host_name_groups[@]} > 0)) || return 0
+  load_cluster_hosts
+  for name in "${cluster_hosts[@]}"; do
+    if [[ -n ${host_address[$name]} ]] && is_listed "${host_group[$name]}" "${host_name_groups[@]}"; then
+      host_entries+=("$name:${host_address[$name]}")
     fi
   done
 }
 
-# is_emptied_volume INDEX: tests whether a volume that is not transient was emptied. Changes nothing.
-is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volume_storage[$1]}"; }
-
-# Reports the check `data` for each volume that the service has written to, and updates its record.
-check_volume_contents() {
-  local i message
-  [[ -O ${path_of[records]} ]] || return 0 # only root can read the volumes and their records
-  for i in "${!volume_storage[@]}"; do
-    { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
-    record_volume "$i"
-    message=''
-    if [[ ${contents[state]} == emptied ]]; then
-      message=$(describe_loss "${volume[$i.name]}" "${volume_storage[i]}")
-    fi
-    report_check "$service" data "${volume_storage[i]}" "$message"
-  done
-}
-
-# describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
-describe_loss() {
-  local name=$1 storage=$2
-  echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
-    "\`herdc deploy --restore $(quoted "$name")\`, or accept that with" \
-    "\`$(advice '' 'herdc deploy ')$(quoted "--init-volume=$host:$name")\`." \
-    "For a cache or a spool, set \`transient = true\`"
-}
-
-# has_lost_every_file INDEX
-has_lost_every_file() { is_recorded_volume "$1" && ! has_files "${volume_storage[$1]}" && is_emptied_volume "$1"; }
-
-# Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
-require_filled_volumes() {
-  local id=${container_named[$service]-} i storage
-  [[ -z $job ]] || return 0
-  if [[ -n $id ]] && is_running "$id"; then
-    return 0
-  fi
-  for i in "${!volume_storage[@]}"; do
-    storage=${volume_storage[i]}
-    if has_lost_every_file "$i" && ! is_given_up "$storage"; then
-      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
-        "\`herdc deploy --restore $(quoted "${volume[$i.name]}")\`, or use $(init_option "$storage")" \
-        "to start $service with an empty volume"
+# Sets `moved_names`, and applies them to `host_entries`.
+apply_moved_names() {
+  local entry
+  read_moved_names moved_names "$service" "$generated_directory"
+  ((${#moved_names[@]} > 0)) || return 0
+  drop_entries host_entries "${moved_names[@]}"
+  for entry in "${moved_names[@]}"; do
+    if [[ $entry != *: ]]; then
+      host_entries+=("$entry")
     fi
   done
 }
 
-# --- Accepting a loss ---
-
-# is_accepted_loss INDEX: tests whether --init-volume names a volume that was emptied.
-is_accepted_loss() { is_recorded_volume "$1" && is_given_up "${volume_storage[$1]}" && is_emptied_volume "$1"; }
-
-# Adds the losses that accept_losses would accept to `changes`.
-find_accepted_losses() {
-  local i
-  for i in "${!volume_storage[@]}"; do
-    if is_accepted_loss "$i"; then
-      add_change "the loss of the files of volume ${volume[$i.name]} is accepted"
+# mount_source TARGET: returns in REPLY the host path or the Docker volume that the command mounts at TARGET, or else
+# the empty string.
+mount_source() {
+  local target=$1 flag quote='"'
+  REPLY=''
+  for flag in "${flags[@]}"; do
+    [[ $flag == --mount=* ]] || continue
+    # The value is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
+    flag=${flag//$quote$quote/$'\n'}
+    flag=${flag//$quote/}
+    flag=${flag//$'\n'/$quote}
+    if [[ $flag, == *",target=$target,"* ]]; then
+      flag=${flag#*,source=}
+      REPLY=${flag%%,target=*}
     fi
   done
 }
 
-# Starts a new record for each emptied volume that --init-volume names.
-accept_losses() {
-  local i
-  for i in "${!volume_storage[@]}"; do
-    if is_accepted_loss "$i"; then
-      restart_record "${volume_storage[i]}"
-      log "accepted the loss of the files of volume ${volume[$i.name]}"
-    fi
+# is_mount_point TARGET: tests whether the command mounts anything at a path in the container.
+is_mount_point() {
+  local flag
+  for flag in "${flags[@]}"; do
+    [[ $flag != "--tmpfs=$1:"* ]] || return 0
   done
-}
-
-# --- Restoring ---
-
-# Adds the emptied volumes of --restoring to the report. A restore may replace their new files.
-report_emptied_volumes() {
-  local i
-  local -a names=()
-  for i in "${!volume_storage[@]}"; do
-    if is_listed "${volume_storage[i]}" "${restored_storage[@]}" && is_recorded_volume "$i" &&
-      is_emptied_volume "$i"; then
-      names+=("${volume[$i.name]}")
-    fi
-  done
-  report_list emptied "${names[@]}"
+  mount_source "$1"
+  [[ -n $REPLY ]]
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/copies.sh ===============================================================================================
-add_runtime_file service/copies.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/container/description.sh ================================================================================
+add_runtime_file service/container/description.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
+# replaced, and a description, from which the differences are listed.
+import common/messages docker/containers docker/flags service/container/definition service/container/image
+import service/container/settings
+
+desired_description='' # one quoted shell word per line
+digest_input=''        # the part of it that the digest covers
+desired_digest=''      # sha256:HEX, once find_desired_digest has run
+
+# Sets the first two variables. The definition must have been loaded, and the image must have been looked up.
+describe_definition() {
+  local i
+  local -a words=("--image-id=$image_id" "${flags[@]}" ${health_command:+"--health-cmd=$health_command"})
+  words+=("${secret_env[@]/#/--secret-env=}")
+  # The arguments are numbered, so that their order counts and none can be mistaken for a flag.
+  for i in "${!args[@]}"; do
+    words+=("--argument=$((i + 1))=${args[i]}")
+  done
+  printf -v desired_description '%q\n' "${words[@]}"
+
+  # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
+  without_updatable_flags "$desired_description"
+  digest_input=herd-create-2$'\n'$REPLY
+  desired_digest=''
+  printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
+}
+
+# Sets `desired_digest`, or exits.
+find_desired_digest() {
+  local digest
+  [[ -z $desired_digest ]] || return 0
+  digest=$(exec sha256sum <<<"$digest_input") || die "$could_not_run" "cannot compute the digest of the definition"
+  desired_digest=sha256:${digest%% *}
+}
+
+# has_desired_definition ID: tests the digest of an inspected container. The same description implies the same digest.
+has_desired_definition() {
+  local id=$1
+  if [[ -n $desired_description && ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]]; then
+    return 0
+  fi
+  find_desired_digest
+  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]]
+}
+
+# without_updatable_flags DESCRIPTION: returns the other lines in REPLY. limits.sh compares those flags instead.
+without_updatable_flags() {
+  local line kept=''
+  while IFS= read -r line; do
+    if [[ -n $line ]] && ! is_updatable "$line"; then
+      kept+=$line$'\n'
+    fi
+  done <<<"$1"
+  REPLY=${kept%$'\n'}
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/image.sh ======================================================================================
+add_runtime_file service/container/image.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The image of the service on this host.
+import common/files common/messages common/paths common/report common/this_host docker/answers docker/client
+import docker/fetch docker/images service/container/definition service/container/settings
+
+image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
+image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
+
+# find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
+# makes it available, and `plan` logs how. `look` tolerates a missing image.
+find_service_image() {
+  local how=$1 tagged_id
+  local -a wanted=("$image" "$recorded_id" "$recorded_digest" "$architecture")
+  if [[ $how == fetch ]]; then
+    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+  fi
+
+  case $how in
+    fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
+    plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
+    look) find_local_image "${wanted[@]}" || REPLY='' ;;
+  esac
+  image_id=${REPLY:-$recorded_id}
+  image_to_run=$image
+  tagged_id=${image_named[$image]-} # only now, because fetching the image may have changed it
+  [[ $how == fetch && -n $recorded_id && $tagged_id != "$image_id" ]] || return 0
+
+  # The tag is only for the convenience of `docker ps`. Whoever has moved it must not choose what runs.
+  if [[ -z $tagged_id ]] && tag_image "$image_id" "$image"; then
+    return 0
+  fi
+  log "tag $image points to a different image on this host; using $image_id"
+  image_to_run=$image_id
+}
+
+# for_each_image COMMAND...: runs COMMAND REFERENCE ID DIGEST ARCHITECTURE for the images of the service and its gate.
+# Fails if one of them fails.
+for_each_image() {
+  local status=0
+  "$@" "$image" "$recorded_id" "$recorded_digest" "$architecture" || status=$?
+  if [[ -n $gate_image && $gate_image != "$image" ]]; then
+    "$@" "$gate_image" "$gate_id" "$gate_digest" "$architecture" || status=$?
+  fi
+  return "$status"
+}
+
+# Implements --pull.
+pull_images() {
+  for_each_image fetch_or_report || return "$could_not_run"
+  find_service_image fetch # this tags it, so that the update finds it with one call
+}
+
+# fetch_or_report REFERENCE ID DIGEST ARCHITECTURE: the report makes `herdc deploy` send the image.
+fetch_or_report() {
+  if ! fetch_image "$@"; then
+    report_string summary "${fetch_failure[registry]}"
+    print_report image "$1"
+    return 1
+  fi
+}
+
+# Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
+record_image() {
+  local file=${path_of[images]/<service>/$service} id
+  local -a earlier=() ids=("$image_id")
+  if [[ -r $file ]]; then
+    mapfile -t earlier <"$file"
+  fi
+  [[ ${earlier[0]-} != "$image_id" ]] || return 0
+  for id in "${earlier[@]}"; do
+    if [[ -n $id && $id != "$image_id" ]]; then
+      ids+=("$id")
+    fi
+  done
+
+  # Several builds can share a reference. A tag of its own protects this one from `docker image prune`.
+  if [[ $image =~ :[0-9a-f]{32}$ ]]; then
+    tag_image "$image_id" "$image-${image_id:7:12}" || true
+  fi
+  make_state_directory state && replace_file "$file" 0644 printf '%s\n' "${ids[@]}"
+}
+
+# Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.
+container_uid() {
+  local user=${flag_value[user]-}
+  if [[ -z $user ]]; then
+    image_id_of "$image_id" || return
+    user=${image_details[$REPLY.user]-}
+  fi
+  user=${user%%:*}
+  case $user in
+    '' | root) echo 0 ;;
+    *[!0-9]*) uid_in_image "$user" ;;
+    *) echo "$((10#$user))" ;;
+  esac
+}
+
+# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
+# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
+uid_in_image() {
+  local user=$1 reader=$service.herd-passwd entries='' name uid
+  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
+  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
+    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
+    docker_quiet rm --volumes "$reader" || true
+  fi
+
+  while IFS=: read -r name _ uid _; do
+    if [[ $name == "$user" ]]; then
+      echo "$uid"
+      return 0
+    fi
+  done <<<"$entries"
+  die "$could_not_run" "user $user is not in /etc/passwd of image $image; nothing was changed"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/limits.sh =====================================================================================
+add_runtime_file service/container/limits.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The settings that `docker update` changes without a restart: the limits of memory and CPUs, and the restart policy.
+# docker/flags.tsv lists them.
+#
+# The label of a container cannot change, so it has the values from its creation. Once a script has applied others, they
+# are in state/SERVICE.updated, as one line "ID --NAME=VALUE" for each container and flag.
+import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
+import service/container/changes service/container/definition service/container/settings
+
+undo_flags=() # the earlier values that restore_settings applies
+
+# applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
+# container's present value may differ, after a manual change or during a replacement.
+applied_setting() {
+  local id=$1 name=$2 file=${path_of[updated_limits]/<service>/$service} value=$'([^\n]*)'
+  REPLY=''
+  if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  elif [[ ${container[$id.label.org.herdc.definition]-} =~ $'\n'"--$name="$value ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  fi
+}
+
+# setting_differs ID NAME: tests whether an inspected container has another value than the script.
+setting_differs() {
+  local id=$1 name=$2
+  to_inspected_unit "$name" "${flag_value[$name]-}"
+  [[ ${container[$id.$name]} != "$REPLY" ]] || return 1
+
+  # On a kernel without swap accounting, Docker drops the limit, and no update can restore it.
+  if [[ $name == memory-swap && ${container[$id.$name]} == -1 ]]; then
+    docker_setting SwapLimit 2>/dev/null && [[ $REPLY == true ]]
+  fi
+}
+
+# find_limit_changes ID: adds each difference to `changes`.
+find_limit_changes() {
+  local id=$1 name
+  for name in "${updatable_flags[@]}"; do
+    if setting_differs "$id" "$name" && ! follows_memory "$id" "$name"; then
+      from_inspected_unit "$name" "${container[$id.$name]}"
+      add_change "$name: $REPLY -> ${flag_value[$name]:-none}"
+    fi
+  done
+}
+
+# follows_memory ID NAME: tests whether a flag only repeats the memory limit, both in the container and in the script.
+follows_memory() {
+  local id=$1 name=$2
+  [[ $name == memory-swap && ${container[$id.$name]} == "${container[$id.memory]}" ]] &&
+    [[ ${flag_value[$name]-} == "${flag_value[memory]-}" ]]
+}
+
+# can_update_in_place ID: tests whether `docker update` can apply all differences.
+can_update_in_place() {
+  local id=$1 name
+  for name in "${updatable_flags[@]}"; do
+    setting_differs "$id" "$name" || continue
+    [[ -n ${flag_value[$name]-} ]] || return 1 # it cannot remove a limit
+    if [[ ${flag_kind[$name]} == raise ]] && is_lowered "$id" "$name"; then
+      return 1
+    fi
+  done
+}
+
+# is_lowered ID NAME: tests whether the source has lowered or added a limit. Undoing a manual change does not count.
+is_lowered() {
+  local id=$1 name=$2
+  local present=${container[$id.$name]}
+  applied_setting "$id" "$name"
+  [[ $REPLY != "${flag_value[$name]}" ]] || return 1
+  to_inspected_unit "$name" "${flag_value[$name]}"
+  ((present <= 0 || REPLY < present))
+}
+
+# update_in_place ID: gives the service's container the values of the script, or exits.
+update_in_place() {
+  local name
+  local -a words=()
+  for name in "${updatable_flags[@]}"; do
+    words+=(${flag_value[$name]:+"--$name=${flag_value[$name]}"})
+    applied_setting "$1" "$name"
+    if [[ ${flag_kind[$name]} == update && -n $REPLY && $REPLY != "${flag_value[$name]-}" ]]; then
+      undo_flags+=("--$name=$REPLY")
+    fi
+  done
+  # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
+  record_applied_settings "$1" || die "$failed" "cannot write to ${path_of[state]%/*}; the container was not changed"
+  change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
+}
+
+# restore_settings ID: undoes update_in_place. A raised limit stays, because lowering it could kill the process.
+restore_settings() {
+  ((${#undo_flags[@]} > 0)) || return 0
+  log_error "restoring ${undo_flags[*]}"
+  change_container update "${undo_flags[@]}" "$service" && record_applied_settings "$1" "${undo_flags[@]}"
+}
+
+# record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
+record_applied_settings() {
+  local id=$1 file=${path_of[updated_limits]/<service>/$service} name value other flag differs=''
+  local -a lines=()
+  local -A given=()
+  for flag in "${@:2}"; do
+    given[${flag%%=*}]=${flag#*=}
+  done
+  for name in "${updatable_flags[@]}"; do
+    value=${given["--$name"]-${flag_value[$name]-}}
+    lines+=("$id --$name=$value")
+    applied_setting "$id" "$name"
+    if [[ $REPLY != "$value" ]]; then
+      differs=yes
+    fi
+  done
+  [[ -n $differs ]] || return 0
+
+  while read -r other flag; do
+    if [[ $other != "$id" ]] && is_listed "$other" "${container_ids[@]}"; then # a rollback may need it
+      lines+=("$other $flag")
+    fi
+  done < <(print_files "$file")
+  join_with $'\n' "${lines[@]}"
+  make_state_directory state && write_durably "$file" 0600 "$REPLY"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/lock.sh =======================================================================================
+add_runtime_file service/container/lock.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The lock that serializes the runs which change one service on this host.
+import common/messages common/paths host/ownership service/container/options service/container/settings
+
+service_lock='' # its file descriptor
+
+# Takes the lock until the script exits.
+lock_service() {
+  lock_file_of "$service"
+  local file=$REPLY
+  make_directory "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
+  exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
+  show_activity "waiting for another run of the script of $service"
+  flock --wait "${options[wait]}" "$service_lock" ||
+    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
+      "nothing was changed"
+  end_activity
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/options.sh ====================================================================================
+add_runtime_file service/container/options.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The options that the scripts of services, jobs and groups share. main.sh has their help text.
+#
+# These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
+#
+#   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
+#   --keep-surge         Promote that container if possible, and otherwise do not remove it after the update.
+#   --end-surge          Only remove that container; with --kill, without an orderly stop.
+#   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
+#   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
+#   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
+#   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
+#   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
+#   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
+#   --test               Start the service as SERVICE.surge, where no client can reach it.
+#   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
+#   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
+#   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
+#   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
+import common/lists common/messages common/report common/this_host
+
+declare -gA options=(
+  # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
+  # break_lock, receive and test.
+  [mode]=up
+  [wait]=60 # in seconds
+  [gate_wait]=''
+  [restart]='' # the ID of a requested restart
+  [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
+  [trial]=''   # start, brief or judge
+  [receive]='' # the path in the container
+  [last_success]=''
+  [moving]=''
+  [claim]=''
+  [skip_test]=''
+  [start]=''
+  [kill]=''
+  [checks]=''
+  [require_peers]=''
+  [keep_surge]=''
+  [allow_init_change]=''
+  [rm]=''
+  [tty]=''
+)
+allowed_volumes=()      # from --allow-data-change
+empty_volumes=()        # from --init-volume
+skipped_gates=()        # from --skip-gate
+left_storage=()         # from --abandon
+restored_storage=()     # from --restoring
+hidden_storage=()       # from --hide
+dropped_mounts=()       # from --drop-mount
+discarded_containers=() # from --discard-changes
+further_args=()         # the words after `--`
+mode_option=''          # the option that has selected the mode
+
+declare -gA storage_names=() # the name of each volume in the source, by its directory or Docker volume
+
+# parse_options WORD...: sets the variables above, or exits.
+parse_options() {
+  local is_dry_run=''
+  while (($# > 0)); do
+    case $1 in
+      --help | -h)
+        options[mode]=help
+        return 0
+        ;;
+      --)
+        further_args=("${@:2}")
+        break
+        ;;
+      --wait)
+        parse_seconds wait --wait "${2-}"
+        shift
+        ;;
+      --dry-run) is_dry_run=yes ;;
+      *) parse_option "$1" ;;
+    esac
+    shift
+  done
+
+  if [[ -n $is_dry_run && ! ${options[mode]} =~ ^(status|print)$ ]]; then
+    options[mode]=plan
+  fi
+  # With --json, --dry-run and --status print the same report. Only the first one may compare newly delivered secrets.
+  if [[ -n $report_fd && ${options[mode]} == status ]]; then
+    unset HERD_SECRETS
+  fi
+  if [[ -n $report_fd && ${options[mode]} =~ ^(plan|status)$ ]]; then
+    options[mode]=describe
+  fi
+}
+
+# parse_option WORD: handles an option that consists of one word.
+parse_option() {
+  local value=${1#*=}
+  case $1 in
+    --status | --print | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --end-surge) select_mode end_surge "$1" ;;
+    --exec) select_mode execute "$1" ;;
+    --break-lock) select_mode break_lock "$1" ;;
+    --json) start_reports ;;
+    --wait=*) parse_seconds wait --wait "$value" ;;
+    --gate-wait=*) parse_seconds gate_wait --gate-wait "$value" ;;
+    --restart) options[restart]=$(date +%s%N) ;;
+    --restart=?*) options[restart]=$value ;;
+    --adopt) options[adopt]=yes ;;
+    --adopt=any) options[adopt]=any ;;
+    --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
+    --receive=/*)
+      select_mode receive "$1"
+      options[receive]=$value
+      ;;
+    --skip-test) options[skip_test]=yes ;;
+    --moving) options[moving]=yes ;;
+    --claim) options[claim]=yes ;;
+    --abandon=?*) left_storage+=("$value") ;;
+    --restoring=?*) restored_storage+=("$value") ;;
+    --hide=/*) hidden_storage+=("$value") ;;
+    --last-success=*) options[last_success]=$value ;;
+    --start) options[start]=yes ;;
+    --checks) options[checks]=yes ;;
+    --kill) options[kill]=yes ;;
+    --require-peers) options[require_peers]=yes ;;
+    --keep-surge) options[keep_surge]=yes ;;
+    --init-volume=?*) empty_volumes+=("$value") ;;
+    --skip-gate=?*) skipped_gates+=("$value") ;;
+    --skip-route-check=?*) ;; # deploy/scripts.sh runs that check
+    --init-volume | --skip-gate) die "$could_not_run" "$1 requires a name, as in $1=NAME" ;;
+    --allow-init-change) options[allow_init_change]=yes ;;
+    --rm) options[rm]=yes ;;
+    --tty) options[tty]=yes ;;
+    --allow-data-change=?*) allowed_volumes+=("$value") ;;
+    --drop-mount=?*) dropped_mounts+=("$value") ;;
+    --discard-changes=?*) discarded_containers+=("$value") ;;
+    *) die "$could_not_run" "unknown option $1; see --help" ;;
+  esac
+}
+
+# select_mode MODE OPTION: exits if another option has already selected a mode.
+select_mode() {
+  [[ ${mode_option:-$2} == "$2" ]] || die "$could_not_run" "$mode_option and $2 are mutually exclusive"
+  options[mode]=$1
+  mode_option=$2
+}
+
+# parse_seconds KEY OPTION VALUE: sets an element of `options`.
+parse_seconds() {
+  local key=$1 option=$2 value=$3
+  [[ $value =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "$option requires a number of seconds, got $value"
+  options[$key]=$((10#$value))
+}
+
+# name_storage STORAGE VOLUME: lets --init-volume refer to a directory or a Docker volume by its name in the source.
+name_storage() {
+  if [[ -n $1 && $2 != - ]]; then
+    storage_names[$1]=$2
+  fi
+}
+
+# init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
+init_option() { quoted "--init-volume=$host:${storage_names[$1]-$1}"; }
+
+# is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
+is_given_up() {
+  local -a names=("${empty_volumes[@]#"$host:"}")
+  is_listed "$1" "${names[@]}" || is_listed "${storage_names[$1]-$1}" "${names[@]}"
+}
+
+# may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
+may_be_empty() {
+  if ! is_given_up "$1"; then
+    is_listed "$1" "${restored_storage[@]}"
+  fi
+}
+
+# is_gate_skipped SERVICE
+is_gate_skipped() { is_listed "$1" "${skipped_gates[@]}"; }
+
+# Makes this run wait for the container's health as usual.
+forbid_trial() { options[trial]=''; }
+
+# Exits if there are words after `--`, unless they are the command of --exec.
+reject_further_args() {
+  if [[ ${#further_args[@]} != 0 && ${options[mode]} != execute ]]; then
+    die "$could_not_run" "unexpected words after --; see --help"
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/peers.sh ======================================================================================
+add_runtime_file service/container/peers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The other hosts of the service. A member of an ensemble cannot become healthy while too many of them are down.
+import common/this_host common/waiting service/container/phase service/container/settings
+
+# The results of is_waiting_for_peers.
+reachable_count=0 # including this host
+missing_peers=()
+
+# Tests whether another host of the service is unreachable. Once this run has disturbed a running container, that is an
+# excuse only for a service with a gate; any other unhealthy container is rolled back.
+is_waiting_for_peers() {
+  local peer
+  reachable_count=0 missing_peers=()
+  [[ -n $ready_port ]] || return 1
+  if has_disturbed_service && ! has_gate; then
+    return 1
+  fi
+
+  for peer in "${hosts[@]}"; do
+    if accepts_connection 2 "$(address_of "$peer")" "$ready_port"; then
+      reachable_count=$((reachable_count + 1))
+    elif [[ $peer != "$host" ]]; then
+      missing_peers+=("$peer")
+    fi
+  done
+  ((${#missing_peers[@]} > 0))
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/phase.sh ======================================================================================
+add_runtime_file service/container/phase.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# How far this run has got, which decides what a rollback has to undo. up.sh advances it, and rollback.sh reads it.
+#
+#   unchanged    Nothing needs to be undone.
+#   approved     The gate allows the stop. Its lock is held, and other containers of an adoption may have been stopped.
+#   updating     The running container has received other limits or another restart policy.
+#   adding       The files are installed for the service's first container.
+#   starting     The files are installed for a container that had stopped.
+#   restarting   The running container is stopped and started with new files.
+#   reloading    The running container receives new files and a signal.
+#   replacing    The previous container is stopped or renamed to SERVICE.prev, and the new one is on trial.
+#   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
+#
+# The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
+import common/files common/paths service/container/settings
+
+phase=unchanged
+
+# begin_phase PHASE: a replacement, an adoption or a restart that this run has resumed stays the thing to undo.
+begin_phase() {
+  if ! has_disturbed_service; then
+    phase=$1
+  fi
+}
+
+# Ends the phase, after a commit or a rollback.
+end_phase() { phase=unchanged; }
+
+# Tests whether a new container is on trial, while the previous one is kept for a rollback.
+has_two_containers() { [[ $phase == replacing || $phase == adopting ]]; }
+
+# Tests whether this run has disturbed a container that was running.
+has_disturbed_service() { has_two_containers || [[ $phase == restarting || $phase == reloading ]]; }
+
+# --- The adoption file ---
+#
+# It exists during an adoption, and holds the restart policy of the unmanaged container.
+
+is_adoption_unfinished() { [[ -r ${path_of[adoption]/<service>/$service} ]]; }
+
+# begin_adoption RESTART_POLICY
+begin_adoption() {
+  make_state_directory state
+  write_durably "${path_of[adoption]/<service>/$service}" 0644 "$1"
+  begin_phase adopting
+}
+
+# Returns the restart policy of the unmanaged container in REPLY.
+adopted_restart_policy() {
+  REPLY=$(<"${path_of[adoption]/<service>/$service}")
+  REPLY=${REPLY:-always} # a power failure may have left the file empty
+}
+
+end_adoption() {
+  end_phase
+  rm -f -- "${path_of[adoption]/<service>/$service}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/settings.sh ===================================================================================
+add_runtime_file service/container/settings.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The values and the functions that the script of a service or a job provides, with their defaults.
+
+service=''        # the name of the service and of its container
+job=''            # once, scheduled or manual; empty for a service
+hosts=()          # the hosts that run it
+former_hosts=()   # the hosts that were removed from it
+ready_port=''     # the port that accepts connections once the service is up; may be empty
+settle_seconds=3  # the uptime after which a container without a health check counts as healthy
+shares_volumes='' # `yes` if its surge container may write to the same volumes
+completes=''      # `yes` if it runs once, so that it may exit with status 0
+networks=()       # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
+init_env=()       # the variables that the image reads only when it initializes its data
+
+guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
+
+# "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
+external_init_env=()
+
+# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+password_change='' # the command in the container that changes a password
+
+# "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
+# project. CONTAINER is a name or PROJECT/SERVICE.
+adopts=()
+
+# What herd.lock records about the image. Each may be empty.
+recorded_id=''
+recorded_digest=''
+recorded_ids='' # the IDs for all architectures, if the hosts have several
+
+# The configuration files.
+config_files=()     # files and directories/ below the generated directory; {host} stands for the host's name
+config_directory='' # their directory in the container; empty for the root directory
+config_mounts=('')  # the paths below config_directory that are mounted; by default the directory itself
+config_validate=()  # the command that validates the files in a temporary container
+config_verify=()    # the command that verifies a reload in the running container
+config_reload=''    # the signal that reloads the files
+
+# The secrets that are mounted as /run/secrets/NAME, and the source of each: a file on this host, or the empty string if
+# a deployment delivers it.
+secret_names=()
+secret_files=()
+startup_secrets=() # the names of those that `config_reload` does not reload
+
+declare -gA secret_setting=() # ${secret_setting[NAME.FIELD]} for the fields `mount_as`, `owner` and `mode`
+
+# secret_file NAME FIELD=VALUE...: sets those for a mounted secret.
+secret_file() {
+  local setting
+  for setting in "${@:2}"; do
+    secret_setting[$1.${setting%%=*}]=${setting#*=}
+  done
+}
+
+# The strings that contain secrets; see common/templates.sh.
+assembled_env=()   # names of variables
+assembled_args=()  # indices of arguments
+assembled_files=() # names of configuration files
+
+# The rolling-update gate; see gate.sh.
+gate=() # the command and its first arguments; empty if there is no gate
+gate_image=''
+gate_id=''
+gate_digest=''
+leader_check=() # the command that succeeds in the container of the leader; may be empty
+
+# `definition` sets these for the host that `at_host` has selected.
+run_command=()      # `docker run`, flags of the form --NAME=VALUE, the image, and its arguments
+health_command=''   # a health check without a shell, as a JSON array; see docker/exec_check.sh
+host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts; see names.sh
+linked_services=()  # the services whose names the container resolves, with or without such an entry
+host_name_groups=() # the groups in hosts.conf whose hosts are added to those
+secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
+secret_env_files=() # their sources, as in `secret_files`
+
+host_network_ports=() # FIRST[-LAST]/PROTOCOL for each port that it opens directly on the host
+definition() { :; }
+
+# Calls `directory` or `named_volume` for each volume; see volumes.sh.
+directories() { :; }
+
+# A script that has ports with `allow_from` defines `restrictions`, which calls `restrict` for each; see network.sh.
+has_restrictions() { declare -F restrictions >/dev/null; }
+
+drift_check=() # its timeout in seconds, and then its command
+
+# Calls `run_check` for each entry of `checks`; see outcomes.sh.
+declared_checks() { :; }
+
+has_gate() { ((${#gate[@]} > 0)); }
+
+# set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.
+set_gate() {
+  gate_image=$1
+  gate_id=$2
+  gate_digest=$3
+  gate=("${@:4}")
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/container/stop.sh =======================================================================================
+add_runtime_file service/container/stop.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
+# marker file makes every version of the service's script refuse to, until one is run with --start.
+import common/messages common/paths docker/containers host/records service/container/containers service/container/lock
+import service/container/options service/container/settings
+
+is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
+
+# Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
+keep_stopped() {
+  local role
+  lock_service
+  read_service_containers
+  if ! exists "$service" && ! exists "$service.prev"; then
+    die "$could_not_run" "$service has no container on this host"
+  fi
+  write_record "${path_of[kept_stopped]/<service>/$service}"
+
+  for role in "${!id_of[@]}"; do # an unfinished update has several
+    is_managed "${id_of[$role]}" || continue
+    { change_container update --restart=no "${id_of[$role]}" && change_container stop "${id_of[$role]}"; } ||
+      die "$failed" "failed to stop $role"
+  done
+  log "stopped"
+}
+
+# Exits if the service must stay stopped. At boot, that is no failure.
+refuse_if_kept_stopped() {
+  local word
+  [[ -z ${options[start]} ]] && is_kept_stopped || return 0
+  if [[ -n ${HERD_BOOT-} ]]; then
+    log "skipped, because it was stopped on request"
+    exit "$converged"
+  fi
+  word=$(quoted "$service")
+  die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
+    "run \`herdc start $word\` or \`herdc deploy --start $word\`, or deploy other services with --only")"
+}
+
+forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }
+END_OF_RUNTIME_FILE
+
+# ==== service/create.sh ===============================================================================================
+add_runtime_file service/create.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
+import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
+import common/paths service/container/containers service/container/description service/container/image
+import service/container/options service/container/settings service/inputs/secrets service/network/isolation
+import service/network/names service/network/network service/volumes/volumes docker/receive
+
+# create_container NAME FLAG...: creates a managed container with the service's image and arguments.
+create_container() {
+  local name=$1 id
+  local -a added
+  shift
+  bookkeeping_labels added
+  guard_flags added
+  if [[ $name == "$service.surge" ]]; then
+    next_surge_number
+    identity_flags added surge "$REPLY"
+  else
+    identity_flags added own
+  fi
+  prepare_network
+  flush_arrivals
+
+  # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
+  record_containers "$name"
+  if [[ -z $health_command ]]; then
+    id=$(create_with_secrets --name="$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
+  else
+    id=$(create_with_exec_check "$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
+  fi
+  add_container "$id" "$name" created
+  record_containers "$id"
+  assign_owners
+  connect_further_networks "$name" "$@"
+}
+
+# Returns 1 or 2 in REPLY. If the service's inspected container has been a surge container, it still has the other
+# number in its MAC address and in its label org.herdc.surge.
+next_surge_number() {
+  local id=${id_of[$service]-}
+  REPLY=1
+  if [[ ${container[$id.label.org.herdc.surge]-} == 1 ]]; then
+    REPLY=2
+  fi
+}
+
+# bookkeeping_labels ARRAY_NAME: fills an array with the flags by which later runs recognize a container.
+bookkeeping_labels() {
+  local -n label_flags=$1
+  local description=$desired_description gate_lines
+  if ((${#description} >= 100000)); then
+    description='' # it would exceed the limit for one argument, so changes are detected but not listed
+  fi
+  find_desired_digest
+  label_flags=(
+    "--label=org.herdc.cluster=$deployment"
+    "--label=org.herdc.service=$service"
+    "--label=org.herdc.digest=$desired_digest"
+    "--label=org.herdc.definition=$description"
+    ${options[restart]:+"--label=org.herdc.restart=${options[restart]}"}
+  )
+  if ((${#host_network_ports[@]} > 0)); then # Docker does not know them; see blockers.sh
+    label_flags+=("--label=org.herdc.ports=${host_network_ports[*]}")
+  fi
+  if has_gate; then # --prune needs the gate after the service's script has been deleted
+    printf -v gate_lines '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}"
+    label_flags+=("--label=org.herdc.gate=${gate_lines%$'\n'}")
+  fi
+}
+
+# record_containers NAME|ID: records the service's present containers and one more.
+record_containers() {
+  local id
+  local -a entries=("$1")
+  for id in "${container_ids[@]}"; do
+    if is_managed "$id"; then
+      entries+=("$id")
+    fi
+  done
+  write_record "${path_of[claim]/<service>/$service}" "${entries[@]}"
+}
+
+# create_with_exec_check NAME ARG...: like `docker create`, with `health_command` as the health check.
+create_with_exec_check() {
+  local name=$1 template=$service.herd-template status=0
+  if [[ -n ${container_named[$template]-} ]]; then # left by an interrupted run
+    docker_quiet rm --volumes "$template" || true
+  fi
+  create_with_secrets --name="$template" "${@:2}" >/dev/null || return
+  { copy_with_exec_check "$template" "$name" "$health_command" 2>&1 >&4 | hide_secrets >&2; } 4>&1 || status=1
+  docker_quiet rm --volumes "$template" || true
+  return "$status"
+}
+
+# --- Starting ---
+
+# start_container NAME: returns 2 if the host lacks an address of the container or cannot mount a Docker volume, which
+# the boot unit retries, and 1 for any other failure.
+start_container() {
+  local name=$1 output port
+  # Other errors quote the command or the user of the image, which must not be able to cause a restart of Docker.
+  local network_error='^Error response from daemon: (failed to set up container networking|driver failed|Bind for)'
+  forget_details "${container_named[$name]:-$name}"
+  if [[ $name == "$service" ]]; then # a surge container shares the file with a running one
+    reset_names_copy
+  fi
+  if output=$(exec docker start "$name" 2>&1 >/dev/null); then
+    announce_container "${container_named[$name]:-$name}"
+    return 0
+  fi
+
+  cat -v <<<"$output" >&2
+  if [[ $output == *'cannot assign requested address'* ]]; then
+    log_error "container $name publishes a port on an address that this host does not have"
+    return "$could_not_run"
+  elif [[ $output == 'Error response from daemon: error while mounting volume '* ]]; then
+    return "$could_not_run"
+  fi
+  [[ $output =~ $network_error && $output =~ :([0-9]+)' failed: port is already allocated' ]] || return "$failed"
+  port=${BASH_REMATCH[1]}
+  [[ -z $(docker ps --quiet --filter "publish=$port") ]] || return "$failed"
+  release_stale_port "$port" && docker_quiet start "$name" || return "$failed"
+}
+
+# release_stale_port PORT: after a power failure during a start, Docker can keep the ports of a container that no longer
+# exists (moby/libnetwork issue 1790). Only a restart of dockerd releases them.
+release_stale_port() {
+  local reason="Docker still reserves port $1 for a container that no longer exists"
+  if ! docker_setting LiveRestoreEnabled || [[ $REPLY != true ]]; then
+    log_error "$reason. Live restore is off, so restarting Docker stops all containers on this host;" \
+      "run \`service docker restart\` when that is acceptable, then $run_again"
+    return 1
+  fi
+
+  log "$reason; restarting Docker (running containers are not affected)"
+  # Without systemd, the new dockerd would inherit the locks and hold them until it exits.
+  (close_inherited_descriptors && service docker restart >/dev/null </dev/null) || return 1
+  wait_for_docker
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/decision.sh =============================================================================================
+add_runtime_file service/decision.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Deciding what to do with the service's container. Nothing here changes anything.
+import common/messages docker/containers host/inventory service/container/adoptable service/container/changes
+import service/container/completion service/container/containers service/container/description service/container/limits
+import service/container/options service/container/phase service/container/settings service/inputs/inputs
+import service/inputs/secrets service/network/isolation service/network/names service/network/network
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/gate service/health
+import service/outcomes
+
+# The result of `decide`, from the least to the most disruptive:
+#
+#   keep              Nothing differs.
+#   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
+#   reload            Its files differ, and it can load them after a signal.
+#   restart           It has stopped without completing, or its files differ and it cannot reload them.
+#   replace           It needs a new container.
+#   adopt             The container is unmanaged. Reports call this `replace` too.
+#   add               There is no container.
+action=''
+
+# Sets `action`, and `changes` to its reasons. Exits if the container must not be touched.
+decide() {
+  local id=${id_of[$service]-}
+  forget_changes
+  if [[ -z $id ]]; then
+    action=add
+    return 0
+  elif [[ -n $may_adopt ]] && ! is_managed "$id"; then
+    inspect_role "$service"
+    action=adopt
+    add_change "the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd"
+    return 0
+  fi
+
+  require_managed "$service"
+  [[ ${container[$id.state]} != paused ]] ||
+    die "$could_not_run" "container $service is paused; run \`docker unpause $(quoted "$service")\` first"
+  compare_setting name "${renamed:-$service}" "$service"
+  if ! needs_no_replacement "$id"; then
+    action=replace
+    find_definition_changes "$id"
+  elif is_restart_pending "$id"; then
+    action=replace
+    add_change "a restart was requested"
+  elif has_drifted "$id"; then
+    action=replace
+    add_change "$check_message"
+  else
+    decide_for_current "$id"
+  fi
+}
+
+# needs_no_replacement ID: tests whether an inspected container has the desired definition, or can get it in place.
+needs_no_replacement() {
+  local id=$1
+  has_desired_definition "$id" &&
+    has_secret_values "$id" &&
+    has_identity "$id" &&
+    ! find_unguarded_path "$id" &&
+    can_update_in_place "$id"
+}
+
+# is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement or an
+# adoption counts.
+is_restart_pending() {
+  [[ -n ${options[restart]} ]] && ! has_two_containers || return 1
+  ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
+}
+
+# has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
+# container, and neither is the answer of a program that is still starting.
+has_drifted() {
+  local id=$1 status=0
+  ((${#drift_check[@]} > 0)) && is_running "$id" && ! has_two_containers || return 1
+  [[ ${container[$id.health]} =~ ^(healthy|none)$ ]] || passes_check "$id" || return 1
+  run_drift_check || status=$?
+  ((status == 1))
+}
+
+# find_definition_changes ID: lists everything that a replacement changes.
+find_definition_changes() {
+  local id=$1 present
+  without_updatable_flags "${container[$id.label.org.herdc.definition]-}"
+  present=$REPLY
+  without_updatable_flags "$desired_description"
+  compare_descriptions "$present" "$REPLY"
+  if find_unguarded_path "$id"; then
+    add_change "disk of $REPLY: unguarded -> guarded"
+  fi
+  has_identity "$id" || find_network_drift "$id"
+  find_limit_changes "$id"
+  find_client_change "$(print_service_rules)" || true
+  find_input_changes || true
+}
+
+# decide_for_current ID: chooses among the actions that keep the container.
+decide_for_current() {
+  local id=$1 state=${container[$1.state]}
+  find_limit_changes "$id"
+  find_names_drift
+  find_network_drift "$id"
+  find_firewall_drift
+  find_accepted_losses
+
+  if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
+    action=restart
+    add_change "state: $(describe_state "$id")"
+    find_input_changes || true
+  elif find_input_changes; then
+    action=restart
+    if [[ -n $config_reload && -z $needs_restart && $state == running ]]; then
+      action=reload
+    fi
+  elif ((${#changes[@]} > 0)); then
+    action='update in place'
+  else
+    action=keep
+  fi
+}
+
+# Exits if the action would start a process on a network that is missing, or on data that it must not use.
+require_safe_start() {
+  [[ $action != keep && $action != 'update in place' ]] || return 0
+  require_external_networks
+  require_identity_support
+  if exists "$service"; then
+    require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
+  else
+    require_no_former_name
+  fi
+  require_same_data_version
+  require_same_init_env
+  case $action in
+    adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
+    add) require_only_writer ${options[adopt]:+"${!predecessors[@]}"} ;;
+    reload) ;;
+    *) require_only_writer ;;
+  esac
+}
+
+# Logs the action and its reasons.
+log_decision() {
+  local text=${action/adopt/replace}
+  if [[ $text == replace || $text == restart ]] && is_gated "${id_of[$service]}"; then
+    text+=' (gated)'
+  fi
+  log_action "$text"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/exec.sh =================================================================================================
+add_runtime_file service/exec.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Running a command in the service's container, or in a temporary one like it.
+import common/messages common/this_host service/container/containers service/container/definition
+import service/container/image service/container/options service/container/settings service/inputs/secrets
+import service/network/isolation service/network/network service/volumes/data_guards service/volumes/volumes
+import service/begin
+
+# Implements --exec. The command gets the standard streams of this script, and decides its exit status.
+execute() {
+  local -a words=("${further_args[@]}")
+  if ((${#words[@]} == 0)); then
+    words=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
+  fi
+  if [[ -n ${options[rm]} ]]; then
+    execute_in_new_container "${words[@]}"
+  fi
+
+  read_service_containers
+  if exists "$service"; then
+    require_managed "$service"
+  fi
+  if ! exists "$service" || ! is_running "${id_of[$service]}"; then
+    die "$could_not_run" "$service is not running on $host; --rm runs the command in a new container"
+  fi
+  exec docker exec --interactive ${options[tty]:+--tty} "${id_of[$service]}" "${words[@]}"
+}
+
+# execute_in_new_container COMMAND...: the container has the image, the variables, the mounts and the networks of the
+# service, but neither its ports nor its aliases.
+execute_in_new_container() {
+  local name=$service.exec-$$ flag
+  local -a words=("--name=$name")
+  load_desired_state
+  require_valid_copies
+  for flag in "${plain_flags[@]}"; do
+    case $flag in
+      --publish=* | --network-alias=* | --mac-address=* | --restart=* | --entrypoint=* | --health-* | --log-*) ;;
+      *) words+=("$flag") ;;
+    esac
+  done
+  guard_flags words
+  identity_flags words temporary
+  words+=(--rm --interactive ${options[tty]:+--tty} --no-healthcheck --log-driver=none "--entrypoint=$1")
+
+  create_with_secrets "${words[@]}" "$image_id" "${@:2}" </dev/null >/dev/null ||
+    die "$could_not_run" "failed to create a container of $service"
+  connect_further_networks "$name" || die "$could_not_run" "failed to connect container $name to its networks"
+  exec docker start --attach --interactive "$name"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/gate.sh =================================================================================================
+add_runtime_file service/gate.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The rolling-update gate.
+#
+# Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
+# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
+# is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
+import common/files common/messages common/paths common/report common/this_host docker/answers docker/containers
+import docker/fetch service/container/containers service/container/definition service/container/options
+import service/container/peers service/container/settings service/network/isolation
+
+# One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
+# digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
+# without the file has never run the service.
+roll_digest='' # identifies the desired definition; the same on all hosts
+
+# write_roll_state STATE
+write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
+
+# Returns the state in REPLY, which is empty if there is none.
+read_roll_state() {
+  REPLY=''
+  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
+    REPLY=$(<"${path_of[roll]/<service>/$service}")
+  fi
+}
+
+# Sets `roll_digest`. The gate uses it to update the leader last. It covers the image's reference and recorded ID,
+# because images that are built on each host have different IDs. Its first word is a version: changing that makes every
+# host report its definition to the gate again.
+find_roll_digest() {
+  local member
+  has_gate || return 0
+  roll_digest=$(
+    for member in "${hosts[@]}"; do
+      at_host "$member"
+      definition
+      printf '%s\0' herd-roll-3 "$member" "${recorded_ids:-$recorded_id}" "$health_command" "${secret_env[@]}" \
+        "${run_command[@]}"
+    done | sha256sum
+  )
+  roll_digest=${roll_digest%% *}
+}
+
+# Tests whether the gate has yet to learn that this host runs the desired definition.
+is_outcome_unreported() { has_gate && read_roll_state && [[ $REPLY != "$roll_digest" ]]; }
+
+# Returns the status of the leader check, or 1 if there is none.
+is_leader() {
+  ((${#leader_check[@]} > 0)) && container_message 15 exec "$service" "${leader_check[@]}" >/dev/null
+}
+
+# is_gated ID: tests whether stopping an inspected container needs the gate's approval.
+is_gated() { has_gate && is_running "$1"; }
+
+# report_waiting REASON [SERVICE]
+report_waiting() {
+  report_string waiting "$1"
+  print_report service "${2:-$service}"
+}
+
+# --- Running the command ---
+
+# Prints HOST@ADDRESS:PORT for each member, separated by commas.
+print_members() (
+  local member list=''
+  [[ -n $ready_port ]] || return 0
+  for member in "${hosts[@]}"; do
+    at_host "$member"
+    list+=,$member@$address:$ready_port
+  done
+  printf '%s' "${list#,}"
+)
+
+# run_gate OPERATION SERVICE DEFINITION SECONDS [FLAG...]: runs the gate in a temporary container with the FLAGs and the
+# service's installed secrets, and prints its output. This works even if the service's own container is broken.
+run_gate() {
+  local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
+  local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
+  words+=("${@:5}")
+  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
+    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
+  fi
+  # The image may belong to a service that does not run on this host.
+  fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
+  gate_image_id=$REPLY
+  container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
+    adapt_gate_advice "$name"
+}
+
+# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
+# run the scripts.
+adapt_gate_advice() {
+  sed -E "${is_run_by_herdc:+
+    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
+    s/; [^;]*\\.sh\\b.*//
+    s/this script/the source/
+  }"
+}
+
+# gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.
+gate_network_flags() {
+  local -n network_flags=$1
+  network_flags=("${host_entries[@]/#/--add-host=}" ${flag_value[network]:+"--network=${flag_value[network]}"})
+  helper_flags "$1"
+}
+
+# ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
+ask_gate() {
+  local status=0
+  local -a network
+  gate_network_flags network
+  show_activity "waiting for the rolling-update gate of $service"
+  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
+  end_activity
+  return "$status"
+}
+
+# --- Operations ---
+
+# Exits if the gate reports that the data on this host belongs to another member. Other errors of the gate are ignored.
+require_own_member() {
+  local flag reason status=0
+  local -a data_flags=()
+  has_gate || return 0
+  for flag in "${flags[@]}"; do
+    case $flag in
+      --env=* | --user=*) data_flags+=("$flag") ;;
+      --mount=*"source=$state_root/"*) ;; # configuration and secrets, which may not exist yet
+      --mount=*) data_flags+=("$flag,readonly") ;;
+    esac
+  done
+  reason=$(ask_gate data "$roll_digest" 0 "${data_flags[@]}") || status=$?
+  ((status != waiting)) || die "$could_not_run" "nothing was changed: $reason"
+}
+
+# may_join: passes the gate before the first start on this host, or returns 3. The gate allows it if no ensemble exists
+# yet. An error of the gate blocks the start, because an extra member could create a second quorum.
+may_join() {
+  local reason status=0
+  read_roll_state
+  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
+  reason=$(ask_gate join "$roll_digest" 0) || status=$?
+  ((status != 0)) || return 0
+
+  reason=${reason:-the gate exited with status $status}
+  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
+  report_waiting "$reason"
+  return "$waiting"
+}
+
+# enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
+enter_gate() {
+  is_running "$1" || return 0
+  if has_gate && is_gate_skipped "$service"; then
+    log "bypassing the rolling-update gate (--skip-gate)"
+  elif has_gate; then
+    take_rolling_lock
+  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
+    postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
+  fi
+}
+
+take_rolling_lock() {
+  local reason status=0
+  local -a leader_flags=()
+  if ! write_roll_state waits; then
+    postpone_update "cannot write to ${path_of[roll]%/*}"
+    return "$waiting"
+  fi
+  if is_leader; then
+    leader_flags=(--env=HERD_IS_LEADER=true)
+  fi
+  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${leader_flags[@]}") || status=$?
+  ((status != 0)) || return 0
+
+  postpone_update "${reason:-${gate[0]} exited with status $status}" || true
+  log_error "the running container was not changed; try again later," \
+    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
+  return "$waiting"
+}
+
+# postpone_update REASON: reports the reason, and returns 3.
+postpone_update() {
+  log_error "update postponed: $1"
+  report_waiting "$1"
+  return "$waiting"
+}
+
+# leave_gate OUTCOME: reports the outcome and releases the lock. OUTCOME is `works` (the new container is healthy),
+# `failed` (rolled back) or `back` (rolled back without a health check). Returns 3 if the lock is kept because a member
+# is still missing.
+leave_gate() {
+  local outcome=$1 state reason status=0 seconds=0
+  is_outcome_unreported || return 0
+  read_roll_state
+  state=$REPLY
+  if [[ $state == waits ]]; then
+    seconds=${options[wait]}
+  fi
+
+  reason=$(ask_gate "$outcome" "$roll_digest" "$seconds") || status=$?
+  if ((status != 0)); then
+    [[ $state == waits ]] || return 0 # this host holds no lock, and the next run reports the outcome again
+    log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $status};" \
+      "$run_again"
+    report_waiting "still holding the rolling-update lock: $reason"
+    return "$waiting"
+  fi
+
+  if [[ $outcome == works ]]; then
+    state=$roll_digest
+  elif [[ -n $state ]]; then
+    state=$outcome
+  else
+    return 0 # the first start has failed, so the next one must pass may_join again
+  fi
+  write_roll_state "$state" ||
+    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
+}
+
+# may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
+# 3. The FLAGs are those of run_gate.
+may_leave() {
+  local id=$1 name=$2 reason status=0
+  local container_name=${container[$id.name]}
+  if [[ ${container[$id.state]} == paused ]]; then
+    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
+    return "$could_not_run"
+  fi
+  has_gate || return 0
+  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
+  ((status != 0)) && ! is_gate_skipped "$name" || return 0
+
+  reason=${reason:-the gate exited with status $status}
+  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
+  report_waiting "$reason" "$name"
+  return "$waiting"
+}
+
+# Implements --break-lock.
+break_rolling_lock() {
+  local reason
+  if ! has_gate; then
+    log "the service has no rolling-update gate, so there is no lock"
+    return 0
+  fi
+  reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
+  log "the rolling-update lock is released${reason:+; $reason}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/health.sh ===============================================================================================
+add_runtime_file service/health.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Whether a container is healthy.
+#
+# There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
+# which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
+# has to keep running, or to complete; see completion.sh.
+#
+# This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
+import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
+import service/container/completion service/container/containers service/container/definition service/container/image
+import service/container/options service/container/peers service/container/settings service/inputs/secrets
+import service/create
+
+# These are in seconds. An image must not be able to delay a deployment for good.
+readonly max_image_start_period=1800
+readonly max_image_check_timeout=60
+readonly max_retry_seconds=10 # after this time, a `command` that has failed is not tried again
+
+readonly default_check_timeout=30 default_check_retries=3 # those of Docker
+readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
+readonly brief_trial_seconds=10
+
+# The results of check_health.
+health=''       # healthy, unhealthy, starting, or none if there is no check
+check_output='' # why the last check has failed
+
+# The next two functions tell the kind of the check from the definition and the image.
+has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
+
+has_command_check() {
+  [[ -z ${flag_value['no-healthcheck']-} ]] &&
+    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]
+}
+
+# request_check_of ID: returns in REPLY "PROTOCOL PORT TIMEOUT_MS START_PERIOD RETRIES HOST PATH" for an inspected
+# container. Fails if its check is of another kind, or if it has only inherited the label from its image.
+request_check_of() {
+  local description=${container[$1.label.org.herdc.definition]-}
+  [[ -z $description || $description == *--label=org.herdc.check=* ]] || return 1 # a very long one is left out
+  REPLY=${container[$1.label.org.herdc.check]-}
+  [[ -n $REPLY && ${container[$1.health]} == none ]]
+}
+
+# check_health ID [ATTEMPTS]: runs the check of an inspected container, and sets the variables above. By default, a
+# check that fails is repeated as often as its `retries` allow.
+check_health() {
+  local id=$1 attempts=${2-} has_failed=''
+  health=${container[$id.health]} check_output=''
+  is_running "$id" || return 0
+  if request_check_of "$id"; then
+    send_requests "$id" "$REPLY" "$attempts" || has_failed=yes
+  elif [[ $health != none ]]; then
+    run_health_command "$id" "$attempts" || has_failed=yes
+  else
+    return 0
+  fi
+
+  if [[ -z $has_failed ]]; then
+    health=healthy
+  elif is_starting "$id"; then
+    health=starting
+  else
+    health=unhealthy
+  fi
+}
+
+# send_requests ID DESCRIPTION ATTEMPTS: tests whether a request succeeds, and otherwise sets `check_output`.
+# DESCRIPTION is the result of request_check_of. ATTEMPTS may be empty.
+send_requests() {
+  local id=$1 description=$2 attempts=$3 protocol port timeout retries name path attempt
+  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
+  [[ $description =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 1
+  read -r protocol port timeout _ retries name path <<<"$description"
+  for ((attempt = 1; attempt <= ${attempts:-10#$retries}; ++attempt)); do
+    if ((attempt > 1)); then
+      sleep 1
+    fi
+    if check_output=$(LC_ALL=C exec perl -e "${runtime_files['service/send_request.pl']}" -- \
+      "$protocol" "$ip" "$port" "$timeout" "$name" "$path" 2>&1); then
+      return 0
+    fi
+  done
+  check_output="$protocol check of $ip:$port: $check_output"
+  return 1
+}
+
+# run_health_command ID ATTEMPTS: works like send_requests for a `command`.
+run_health_command() {
+  local id=$1 attempts=$2 deadline=$((SECONDS + max_retry_seconds)) retries seconds attempt status
+  local -a command
+  health_command_of "$id" command
+  read -r _ _ retries <<<"${container[$id.check_timing]}"
+  attempts=${attempts:-$((retries > 0 ? retries : default_check_retries))}
+  command_timeout_of "$id"
+  seconds=$REPLY
+
+  for ((attempt = 1; attempt <= attempts && SECONDS <= deadline; ++attempt)); do
+    if ((attempt > 1)); then
+      sleep 1
+    fi
+    status=0
+    run_in_container container_message "$id" "$seconds" "${command[@]}" || status=$?
+    if ((status == 0)); then
+      check_output=''
+      return 0
+    fi
+    check_output=${REPLY:-the command exited with status $status, and printed nothing}
+  done
+  return 1
+}
+
+# command_timeout_of ID: returns in REPLY the time limit of a `command`, in whole seconds. It includes one second for
+# the start of the Docker client.
+command_timeout_of() {
+  local nanoseconds
+  read -r _ nanoseconds _ <<<"${container[$1.check_timing]}"
+  REPLY=$((nanoseconds > 0 ? (nanoseconds - 1) / 1000000000 + 1 : default_check_timeout))
+  if [[ -z ${flag_value['health-timeout']-} ]] && ((REPLY > max_image_check_timeout)); then
+    REPLY=$max_image_check_timeout
+  fi
+  REPLY=$((REPLY + 1))
+}
+
+# passes_check ID
+passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
+
+# is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
+is_starting() {
+  local id=$1 start_period
+  [[ ${container[$id.health]} == none || ${container[$id.health]} == starting ]] || return 1
+  start_period_of "$id"
+  start_period=$REPLY
+  seconds_since "${container[$id.started]}"
+  ((REPLY < start_period))
+}
+
+# start_period_of ID: returns in REPLY for how many seconds a container counts as `starting` while its check fails.
+start_period_of() {
+  local id=$1 nanoseconds
+  if request_check_of "$id" && [[ $REPLY =~ ^[A-Z]+\ [0-9]+\ [0-9]+\ ([0-9]+)\  ]]; then
+    REPLY=$((10#${BASH_REMATCH[1]}))
+    return 0
+  fi
+  read -r nanoseconds _ <<<"${container[$id.check_timing]}"
+  REPLY=$((nanoseconds / 1000000000))
+  if [[ -n ${flag_value['health-start-period']-} ]]; then
+    return 0
+  elif ((REPLY == 0)); then
+    REPLY=$default_image_start_period
+  elif ((REPLY > max_image_start_period)); then
+    REPLY=$max_image_start_period
+  fi
+}
+
+# --- Waiting ---
+
+# Returns in REPLY for how many seconds this run waits for a container.
+time_limit() {
+  REPLY=${options[wait]}
+  if [[ ${options[trial]} == brief ]] && ((REPLY > brief_trial_seconds)); then
+    REPLY=$brief_trial_seconds
+  fi
+}
+
+# await_health ROLE started|touched|untouched: waits for a container. The second argument tells whether this run has
+# just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy or has
+# completed, 1 if it is unhealthy, and 3 if it is waiting for other hosts or stays on trial.
+await_health() {
+  local status=0
+  show_activity "waiting until $service is healthy"
+  poll_health "$@" || status=$?
+  end_activity
+  return "$status"
+}
+
+# poll_health ROLE TREATMENT: implements await_health.
+poll_health() {
+  local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 crashed_at=0 restarts=0
+  read_uptime
+  began=$REPLY
+  if [[ $treatment == started ]]; then
+    pause_after_start "$id" # `docker start` has reset the count of restarts
+  else
+    inspect_role "$role"
+    restarts=${container[$id.restarts]}
+  fi
+
+  while :; do
+    read_uptime # first, so that the inspection is at least this recent
+    waited=$(((REPLY - began) / 100))
+    inspect_role "$role"
+    check_health "$id" 1
+    if has_completed "$id"; then
+      record_completion "$id"
+      return "$converged"
+    elif ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
+      may_crash "$id" || return "$failed"
+      crashed_at=$waited restarts=${container[$id.restarts]}
+    elif has_become_healthy "$id" "$treatment" "$waited" "$((waited - crashed_at))"; then
+      return "$converged"
+    fi
+
+    if is_out_of_time "$id" "$waited"; then
+      break
+    elif [[ ${options[trial]} == judge ]] && is_crashing "$id" && ! may_complete; then
+      # It may only have lacked the other services. A start resets Docker's count of the crashes, and its delay.
+      { change_container stop "$role" && start_container "$role"; } || return "$failed"
+      crashed_at=$waited restarts=0
+    fi
+    pause_between_checks "$id" "$waited"
+    forget_details "$id"
+  done
+
+  if [[ ${options[trial]} == brief ]] || { is_running "$id" && is_waiting_for_peers; }; then
+    return "$waiting"
+  fi
+  return "$failed"
+}
+
+# may_crash ID: tests whether Docker restarts an inspected container, and that is no failure yet. A container on trial
+# may lack other services, and one that runs once may need several attempts.
+may_crash() {
+  is_running_state "${container[$1.state]}" || return 1
+  [[ -z ${options[trial]} ]] || return 0
+  may_complete
+}
+
+# has_become_healthy ID TREATMENT SECONDS_WAITED SECONDS_WITHOUT_CRASH
+has_become_healthy() {
+  local id=$1 treatment=$2 waited=$3 steady=$4
+  if ((waited < options[wait])) && is_crashing "$id"; then
+    return 1 # it has been healthy between its crashes before
+  elif ((waited < options[wait])) && has_previous_completed; then
+    return 1 # its exit status is worth waiting for
+  elif [[ $health == none ]]; then
+    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
+  else
+    [[ $health == healthy ]] && has_settled "$id" "$steady"
+  fi
+}
+
+# has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
+# it counts only after `ready`, or once Docker has a result too.
+has_settled() {
+  local id=$1 steady=$2
+  settle_time
+  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
+  seconds_since "${container[$id.started]}"
+  ((REPLY > settle_seconds)) # both times are rounded down
+}
+
+# Returns in REPLY the seconds of `ready`, unless this run waits for less.
+settle_time() {
+  time_limit
+  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
+}
+
+# is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
+# unless it stays on trial.
+is_out_of_time() {
+  local id=$1 waited=$2
+  time_limit
+  ((waited >= REPLY)) || return 1
+  [[ $health == starting && ${options[trial]} != brief ]] || return 0
+  start_period_of "$id"
+  ((waited >= REPLY)) || is_waiting_for_peers
+}
+
+# The next two functions wait until another inspection is likely to be the last one, because each costs a process.
+
+# pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
+pause_after_start() {
+  local id=$1
+  settle_time
+  local seconds=$REPLY
+  if has_request_check; then
+    return 0 # a request needs the container's address
+  elif has_command_check; then
+    await_container_event "$id" "$seconds"
+  else
+    sleep "$((seconds < 5 ? seconds : 5))"
+  fi
+}
+
+# pause_between_checks ID SECONDS_WAITED
+pause_between_checks() {
+  time_limit
+  local id=$1 seconds_left=$((REPLY - $2))
+  if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
+    wait_until 5 passes_check "$id" || true
+  elif [[ $health != none ]] && (($2 >= 10 && seconds_left > 5)); then
+    sleep 2 # a command takes CPU time from a program that starts slowly
+  else
+    sleep 1
+  fi
+}
+
+# --- Explaining a failure ---
+
+# show_log NAME: prints the last output of a container and of its health check, without the secrets.
+show_log() {
+  local name=$1
+  log_error "last log lines of container $name:"
+  container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
+  show_check_output
+}
+
+# Prints why the last check has failed, if it has.
+show_check_output() {
+  if [[ -n $check_output ]]; then
+    log_error "last health check output:"
+    hide_secrets <<<"$check_output" | { grep . || true; } | tail -n 5 | log_quoted
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/incoming.sh =============================================================================================
+add_runtime_file service/incoming.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
+import common/lists common/messages common/report docker/client docker/images docker/volumes host/contents host/data
+import host/storage host/volume_states service/container/definition service/container/description
+import service/container/image service/container/options service/container/settings service/volumes/anonymous_volumes
+import service/volumes/data_guards service/volumes/volumes service/begin service/blockers service/decision service/surge
+
+# Implements --receive: creates the volume at a path of the container, marks it as incoming, and reports its storage.
+# A restore begins with an empty volume, and a copy continues with what an earlier attempt has left.
+receive_volume_here() {
+  local target=${options[receive]} storage name
+  lock_and_inspect
+  remove_surge kill # the test of an earlier attempt
+  check_declared_volumes
+  mount_source "$target"
+  storage=$REPLY
+  if [[ -n $storage ]]; then
+    name=${writable_volumes[$storage]-}
+    [[ -n $name ]] || die "$could_not_run" "$service does not write to $target"
+  else
+    name=$target
+    name_anonymous_volume "$target"
+    storage=$REPLY
+  fi
+
+  require_vacant "$storage"
+  set_volume_state "$storage" incoming "$name" "$service"
+  save_volume_states
+  create_private_parents
+  create_volumes
+  if [[ $name == "$target" ]] && ! inspect_volumes "$storage"; then
+    docker_quiet volume create "$storage" || die "$failed" "failed to create a Docker volume for $target"
+  fi
+  if is_listed "$storage" "${restored_storage[@]}"; then
+    empty_storage "$storage"
+  fi
+  forget_contents "$storage" # it may have had data here before
+  report_string storage "$storage"
+  print_report volume "$name"
+}
+
+# Keeps other users as far from the volumes of --hide as they were from their old copies.
+create_private_parents() {
+  local path
+  for path in "${hidden_storage[@]}"; do
+    [[ -n ${writable_volumes[$path]-} ]] || continue # another service creates it
+    (umask 077 && mkdir -p -- "${path%/*}/") || die "$failed" "failed to create the directory above $path"
+  done
+}
+
+# name_anonymous_volume TARGET: returns in REPLY the recorded name of the service's volume there, or records a new one.
+name_anonymous_volume() {
+  local target=$1 name
+  local -A names=()
+  # The old host has named the path. It must not be able to replace a program in the container.
+  [[ ${image_details[$image_id.volumes]-} =~ (^|$'\n')"$target"/?$'\n' ]] ||
+    die "$could_not_run" "the image of $service has no volume at $target; mount one there, or pass" \
+      "$(quoted "--allow-data-change=$target") to leave that data behind"
+  read_anonymous_record names
+  name=${names[$target]-}
+  if [[ -z $name ]]; then
+    name=$(head -c 32 /dev/urandom | sha256sum)
+    name=${name%% *}
+    names[$target]=$name
+    write_anonymous_record names
+  fi
+  REPLY=$name
+}
+
+# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt. Before a
+# restore, it moves away what a program has written since the volume was emptied.
+require_vacant() {
+  local storage=$1 other
+  read_volume_states
+  require_no_writer "$storage"
+  for other in "${marked_storage[@]}"; do
+    if has_state "$other" old && is_part_of "$storage" "$other"; then
+      die_of_state "$other"
+    fi
+  done
+  if has_state "$storage" incoming complete; then
+    return 0
+  fi
+  [[ ! -f $storage ]] || die "$could_not_run" "$storage is a single file, which cannot move"
+  if is_listed "$storage" "${restored_storage[@]}" && has_files "$storage" && was_emptied "$storage"; then
+    set_files_aside "$storage"
+    report_list notes "keeps the files that were in $storage before its restore in $REPLY"
+  fi
+  if [[ $storage == /* ]] || inspect_volumes "$storage"; then
+    ! has_files "$storage" ||
+      die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \
+        "Choose another path, or deploy without the move or the restore to use it as it is"
+  fi
+}
+
+# --- The test ---
+
+# Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
+# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --kill kills it.
+test_service() {
+  begin_changes
+  remove_surge
+  decide
+  require_safe_start
+  if find_test_blocker; then
+    report_list notes "$service was not tested before its start, because $REPLY"
+  else
+    require_free_ports
+    trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
+    prepare_surge
+    run_surge_container ||
+      die "$failed" "$service does not work in its new place. If it only needs its ports, its name or a service that" \
+        "starts later, pass $(service_option "$service" --skip-test); the move then cannot be undone"
+  fi
+  print_report service "$service"
+}
+
+# Returns in REPLY why the service gets no test, which must change only data that can be discarded.
+# Fails if there is no reason.
+find_test_blocker() {
+  local storage
+  if [[ -n ${options[skip_test]} ]]; then
+    REPLY='of --skip-test'
+    return 0
+  elif [[ ${flag_value[network]-} =~ ^(host|container:) ]]; then
+    REPLY='clients can reach it on the network of its host'
+    return 0
+  fi
+  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
+    if [[ ${writable_volumes[$storage]-} != - ]] && ! has_state "$storage" complete && has_files "$storage"; then
+      REPLY="it also writes to $storage, which has not moved"
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Exits if a program listens on a port that the service publishes, which the test would not notice otherwise.
+require_free_ports() {
+  local protocol endpoint at wanted
+  local -a needed
+  list_ports "$desired_description" '' needed
+  while read -r protocol _ _ _ endpoint _; do
+    at=${endpoint%:*}
+    for wanted in "${needed[@]}"; do
+      if ports_overlap "$wanted" "${at/#\*/0.0.0.0} $protocol ${endpoint##*:} ${endpoint##*:}"; then
+        die "$failed" "another program listens on port $REPLY, which $service needs"
+      fi
+    done
+  done < <(ss --no-header --listening --numeric --tcp --udp)
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/inputs/copies.sh ========================================================================================
+add_runtime_file service/inputs/copies.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The copies of the inputs that containers mount, in /var/lib/herd/KIND/SERVICE.
 #
 # The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
-import common/flush common/messages common/paths docker/answers
-import service/damage service/definition service/image service/inputs service/isolation service/secrets service/settings
+import common/flush common/messages common/paths docker/answers service/container/definition service/container/image
+import service/container/settings service/inputs/damage service/inputs/inputs service/inputs/secrets
+import service/network/isolation
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {
@@ -1259,150 +2979,8 @@ sync_file() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/create.sh ===============================================================================================
-add_runtime_file service/create.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
-import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import common/paths service/containers service/description service/image service/isolation service/names service/network
-import service/options service/secrets service/settings service/volumes docker/receive
-
-# create_container NAME FLAG...: creates a managed container with the service's image and arguments.
-create_container() {
-  local name=$1 id
-  local -a added
-  shift
-  bookkeeping_labels added
-  guard_flags added
-  if [[ $name == "$service.surge" ]]; then
-    next_surge_number
-    identity_flags added surge "$REPLY"
-  else
-    identity_flags added own
-  fi
-  prepare_network
-  flush_arrivals
-
-  # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
-  record_containers "$name"
-  if [[ -z $health_command ]]; then
-    id=$(create_with_secrets --name="$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
-  else
-    id=$(create_with_exec_check "$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
-  fi
-  add_container "$id" "$name" created
-  record_containers "$id"
-  assign_owners
-  connect_further_networks "$name" "$@"
-}
-
-# Returns 1 or 2 in REPLY. If the service's inspected container has been a surge container, it still has the other
-# number in its MAC address and in its label org.herdc.surge.
-next_surge_number() {
-  local id=${id_of[$service]-}
-  REPLY=1
-  if [[ ${container[$id.label.org.herdc.surge]-} == 1 ]]; then
-    REPLY=2
-  fi
-}
-
-# bookkeeping_labels ARRAY_NAME: fills an array with the flags by which later runs recognize a container.
-bookkeeping_labels() {
-  local -n label_flags=$1
-  local description=$desired_description gate_lines
-  if ((${#description} >= 100000)); then
-    description='' # it would exceed the limit for one argument, so changes are detected but not listed
-  fi
-  find_desired_digest
-  label_flags=(
-    "--label=org.herdc.cluster=$deployment"
-    "--label=org.herdc.service=$service"
-    "--label=org.herdc.digest=$desired_digest"
-    "--label=org.herdc.definition=$description"
-    ${options[restart]:+"--label=org.herdc.restart=${options[restart]}"}
-  )
-  if ((${#host_network_ports[@]} > 0)); then # Docker does not know them; see blockers.sh
-    label_flags+=("--label=org.herdc.ports=${host_network_ports[*]}")
-  fi
-  if has_gate; then # --prune needs the gate after the service's script has been deleted
-    printf -v gate_lines '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}"
-    label_flags+=("--label=org.herdc.gate=${gate_lines%$'\n'}")
-  fi
-}
-
-# record_containers NAME|ID: records the service's present containers and one more.
-record_containers() {
-  local id
-  local -a entries=("$1")
-  for id in "${container_ids[@]}"; do
-    if is_managed "$id"; then
-      entries+=("$id")
-    fi
-  done
-  write_record "${path_of[claim]/<service>/$service}" "${entries[@]}"
-}
-
-# create_with_exec_check NAME ARG...: like `docker create`, with `health_command` as the health check.
-create_with_exec_check() {
-  local name=$1 template=$service.herd-template status=0
-  if [[ -n ${container_named[$template]-} ]]; then # left by an interrupted run
-    docker_quiet rm --volumes "$template" || true
-  fi
-  create_with_secrets --name="$template" "${@:2}" >/dev/null || return
-  { copy_with_exec_check "$template" "$name" "$health_command" 2>&1 >&4 | hide_secrets >&2; } 4>&1 || status=1
-  docker_quiet rm --volumes "$template" || true
-  return "$status"
-}
-
-# --- Starting ---
-
-# start_container NAME: returns 2 if the host lacks an address of the container or cannot mount a Docker volume, which
-# the boot unit retries, and 1 for any other failure.
-start_container() {
-  local name=$1 output port
-  # Other errors quote the command or the user of the image, which must not be able to cause a restart of Docker.
-  local network_error='^Error response from daemon: (failed to set up container networking|driver failed|Bind for)'
-  forget_details "${container_named[$name]:-$name}"
-  if [[ $name == "$service" ]]; then # a surge container shares the file with a running one
-    reset_names_copy
-  fi
-  if output=$(exec docker start "$name" 2>&1 >/dev/null); then
-    announce_container "${container_named[$name]:-$name}"
-    return 0
-  fi
-
-  cat -v <<<"$output" >&2
-  if [[ $output == *'cannot assign requested address'* ]]; then
-    log_error "container $name publishes a port on an address that this host does not have"
-    return "$could_not_run"
-  elif [[ $output == 'Error response from daemon: error while mounting volume '* ]]; then
-    return "$could_not_run"
-  fi
-  [[ $output =~ $network_error && $output =~ :([0-9]+)' failed: port is already allocated' ]] || return "$failed"
-  port=${BASH_REMATCH[1]}
-  [[ -z $(docker ps --quiet --filter "publish=$port") ]] || return "$failed"
-  release_stale_port "$port" && docker_quiet start "$name" || return "$failed"
-}
-
-# release_stale_port PORT: after a power failure during a start, Docker can keep the ports of a container that no longer
-# exists (moby/libnetwork issue 1790). Only a restart of dockerd releases them.
-release_stale_port() {
-  local reason="Docker still reserves port $1 for a container that no longer exists"
-  if ! docker_setting LiveRestoreEnabled || [[ $REPLY != true ]]; then
-    log_error "$reason. Live restore is off, so restarting Docker stops all containers on this host;" \
-      "run \`service docker restart\` when that is acceptable, then $run_again"
-    return 1
-  fi
-
-  log "$reason; restarting Docker (running containers are not affected)"
-  # Without systemd, the new dockerd would inherit the locks and hold them until it exits.
-  (close_inherited_descriptors && service docker restart >/dev/null </dev/null) || return 1
-  wait_for_docker
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/damage.sh ===============================================================================================
-add_runtime_file service/damage.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/inputs/damage.sh ========================================================================================
+add_runtime_file service/inputs/damage.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Recognizing a damaged copy of a secret.
 #
@@ -1410,7 +2988,7 @@ add_runtime_file service/damage.sh <<'END_OF_RUNTIME_FILE'
 # from its digest is therefore no change. The digests are those in state/SERVICE, and those in state/SERVICE.staged,
 # which has the lines of each version that has been staged or replaced since the last commit. One of these is installed
 # after an interrupted run or a rollback.
-import common/messages common/paths service/settings
+import common/messages common/paths service/container/settings
 
 # staged_digests_file: returns its path in REPLY.
 staged_digests_file() { REPLY=${path_of[state]/<service>/$service}.staged; }
@@ -1451,1694 +3029,16 @@ die_of_damaged_copy() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/data_guards.sh ==========================================================================================
-add_runtime_file service/data_guards.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Refusing to start a container without its data, or on data that it would damage.
-import common/lists common/messages common/paths docker/containers docker/images
-import host/data host/inventory host/removal host/storage host/volume_states
-import service/anonymous_volumes service/containers service/contents service/definition service/description
-import service/image service/inputs service/markers service/options service/secrets service/settings service/volumes
-
-abandoned=() # the volumes whose data the new container would not have
-
-# Checks the volumes of a service, and sets `abandoned`. Changes nothing.
-check_volumes() {
-  check_declared_volumes
-  find_anonymous_volumes
-  find_covered_data
-  find_unmounted_data
-}
-
-# Exits if the new container would not have the service's data. The volumes must have been checked.
-require_kept_data() {
-  require_valid_copies
-  require_declared_data
-  [[ -z ${options[moving]} ]] || return 0
-  if ((${#abandoned[@]} > 0)); then
-    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
-      "Take it along with \`herdc deploy --move\`, or use $(quoted "${abandoned[@]/#/--allow-data-change=}")"
-  fi
-  require_filled_volumes
-}
-
-# --- Volumes that are moving ---
-
-# Exits unless each volume of the service is the valid copy of its data. With --moving, a job may fill a volume, and a
-# dry run assumes that the move succeeds.
-require_valid_copies() {
-  local storage marked
-  local -a accepted=(restored)
-  case ${options[mode]}:${options[moving]}:${job:+job} in
-    plan:yes:*) return 0 ;;
-    test:*) accepted+=(complete) ;;
-    *:yes:job) accepted+=(incoming complete frozen) ;;
-  esac
-
-  read_volume_states
-  for storage in "${volume_storage[@]}" "${anonymous_volumes[@]}"; do
-    if ! is_listed frozen "${accepted[@]}" && is_frozen "$storage"; then
-      die "$could_not_run" "a deployment is moving the data in $storage"
-    fi
-    for marked in "${marked_storage[@]}"; do
-      if ! has_state "$marked" "${accepted[@]}" && is_part_of "$storage" "$marked"; then
-        die_of_state "$marked"
-      fi
-    done
-  done
-}
-
-# Exits if the source declares a move or a restore to a volume that is new here. Only herdc sees the other hosts,
-# so only it can fill that volume, or know that there is nothing to move.
-require_declared_data() {
-  local i storage
-  [[ -z $is_run_by_herdc && -z ${HERD_BOOT-} ]] || return 0 # a boot starts only what has been deployed
-  for i in "${!volume_storage[@]}"; do
-    storage=${volume_storage[i]}
-    [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
-    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service" || has_files "$storage"; }; then
-      continue
-    fi
-    die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]} to $storage;" \
-      "nothing was changed. Run \`herdc deploy\`, or put the data in place and write \`data = \"leave\"\`"
-  done
-}
-
-# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
-# `abandoned` itself.
-require_data_in_place() {
-  [[ -z $is_run_by_herdc ]] || return 0
-  require_valid_copies
-  require_declared_data
-  require_filled_volumes
-}
-
-# die_of_state STORAGE: explains why the service cannot use a volume.
-die_of_state() {
-  local storage=$1 name=${state_of[$1.name]}
-  if has_state "$storage" old; then
-    die "$could_not_run" "$storage is an old copy of volume $name, whose data has moved to" \
-      "${state_of[$storage.peer_storage]} on ${state_of[$storage.peers]}; nothing was changed. Use the current source"
-  fi
-  die "$could_not_run" "the move or the restore of volume $name to $storage is unfinished; nothing was changed." \
-    "Repeat that command"
-}
-
-# Removes those containers of the service that mount an old copy, so that no rollback can start them.
-remove_outdated_containers() {
-  local role storage
-  for role in "${!id_of[@]}"; do
-    for storage in "${marked_storage[@]}"; do
-      if has_state "$storage" old && is_managed "${id_of[$role]}" && mounts_any "${id_of[$role]}" "$storage"; then
-        remove_container --force "${container[${id_of[$role]}.name]}" || die "$failed" "cannot remove $role"
-        break
-      fi
-    done
-  done
-  find_service_containers
-}
-
-# --- Abandoned volumes ---
-
-# abandon VOLUME: adds a volume to `abandoned`, unless the user has allowed that.
-abandon() {
-  if ! is_listed "$1" "${allowed_volumes[@]}" "${abandoned[@]}"; then
-    abandoned+=("$1")
-  fi
-}
-
-# Finds the anonymous volumes with data at whose paths the new container has other mounts. Their name is that path.
-find_covered_data() {
-  local target
-  for target in "${!covered_volumes[@]}"; do
-    if ! is_listed "$target" "${dropped_mounts[@]}" && has_files "${covered_volumes[$target]}"; then
-      abandon "$target"
-    fi
-  done
-}
-
-# Finds the data that the present container writes to, and that the new one would not have at the same path.
-find_unmounted_data() {
-  local id number storage ours
-  find_replaced_container || return 0
-  id=$REPLY
-  read_volume_states
-  for number in ${container[$id.mounts]}; do
-    [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
-    mounted_storage "$id" "$number"
-    storage=$REPLY
-    mount_source "${container[$id.mount.$number.target]}"
-    ours=$REPLY
-    is_same_storage "$storage" "$ours" && continue
-    has_state "$storage" old && continue
-    is_listed "$storage" "${left_storage[@]}" && continue
-    if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
-      abandon "$REPLY"
-    fi
-  done
-}
-
-# Returns in REPLY the managed container whose mounts the new one must have. Fails if there is none, or if the service
-# already has a container with the desired definition: whatever that lacks, an earlier run has allowed.
-find_replaced_container() {
-  if exists "$service"; then
-    inspect_role "$service"
-    is_managed "$REPLY" && ! has_desired_definition "$REPLY" || return 1
-    exists "$service.prev" || return 0
-  fi
-  exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
-}
-
-# --- Other writers ---
-
-# running_strangers ARRAY_NAME: fills an array with the containers from outside the deployment that could write to the
-# service's volumes. It is empty if no volume is exclusive.
-running_strangers() {
-  local -n found_ids=$1
-  local id
-  local -a exclusive
-  found_ids=()
-  exclusive_storage exclusive
-  ((${#exclusive[@]} > 0)) || return 0
-  for id in "${container_ids[@]}"; do
-    if is_running_state "${container[$id.state]}" && [[ -z ${service_of[$id]-} ]]; then
-      found_ids+=("$id")
-    fi
-  done
-}
-
-# require_only_writer [ID...]: exits if a running container of someone else, other than the IDs, can write to a volume.
-# Two databases on one directory corrupt it, and their own lock files do not prevent that, because each container has
-# its own process IDs.
-require_only_writer() {
-  local id number
-  local -a strangers
-  running_strangers strangers
-  inspect_containers "${strangers[@]}" 2>/dev/null || true # a container may have ended in the meantime
-  for id in "${strangers[@]}"; do
-    if [[ ${container[$id.name]} != "$service" ]] && ! is_listed "$id" "$@"; then
-      for number in ${container[$id.mounts]-}; do
-        require_unshared_mount "$id" "$number"
-      done
-    fi
-  done
-}
-
-# require_unshared_mount ID NUMBER: exits if a writable mount of another container overlaps with an exclusive volume.
-require_unshared_mount() {
-  local name=${container[$1.name]} their_volume=${container[$1.mount.$2.volume]} theirs=${container[$1.mount.$2.source]}
-  local ours
-  local -a exclusive
-  [[ $theirs != / ]] || return 0 # a monitoring agent may mount the root directory
-  if [[ -n $theirs ]]; then
-    theirs=$(realpath --canonicalize-missing -- "$theirs")
-  fi
-
-  exclusive_storage exclusive
-  for ours in "${exclusive[@]}"; do
-    if [[ $ours == /* ]]; then
-      ours=$(realpath --canonicalize-missing -- "$ours")
-    fi
-    if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
-      die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
-        "$ours; nothing was changed. Stop that container, or replace it: run" \
-        "\`docker rename $(quoted "$name" "$service")\` and use $(adopt_option)." \
-        "If both may write there, set \`shared = true\` in the volume"
-    fi
-  done
-}
-
-# --- Data that another container has initialized ---
-
-# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
-# would initialize its data anyway, or if the user has allowed a change.
-find_initialized_container() {
-  local id number
-  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
-  inspect_role "$service"
-  id=$REPLY
-  for number in ${container[$id.mounts]}; do
-    mounted_storage "$id" "$number"
-    if has_files "$REPLY"; then
-      REPLY=$id
-      return 0
-    fi
-  done
-  return 1
-}
-
-# Exits if the new image differs from that of the present container in one of `data_versions`. Does nothing while the
-# image is not on this host.
-require_same_data_version() {
-  local id entry name pattern subject present wanted
-  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] && find_initialized_container || return 0
-  id=$REPLY
-  [[ ${container[$id.image]} != "$image_id" ]] || return 0
-  for entry in "${data_versions[@]}"; do
-    read -r name pattern subject <<<"$entry"
-    present=${container[$id.env.$name]-} wanted=${image_details[$image_id.env.$name]-}
-    if ! have_same_match "$pattern" "$present" "$wanted"; then
-      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
-        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
-        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
-    fi
-  done
-}
-
-# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
-have_same_match() {
-  local pattern=$1 first='' second=''
-  if [[ $2 =~ $pattern ]]; then
-    first=${BASH_REMATCH[0]}
-  fi
-  if [[ $3 =~ $pattern ]]; then
-    second=${BASH_REMATCH[0]}
-  fi
-  [[ $first == "$second" ]]
-}
-
-# Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
-require_same_init_env() {
-  local id name wanted
-  ((${#init_env[@]} > 0)) && find_initialized_container || return 0
-  id=$REPLY
-  for name in "${init_env[@]}"; do
-    # An unmanaged container may have received the value in another way.
-    is_managed "$id" || [[ -n ${container[$id.env.$name]+set} ]] || continue
-    desired_variable "$id" "$name" || continue
-    wanted=$REPLY
-    if [[ ${container[$id.env.$name]-} != "$wanted" ]]; then
-      die_of_init_change "$name"
-    elif has_new_secret "$wanted"; then
-      die_of_init_change "the secret in $name"
-    elif any_copy_differs is_installed_config "$wanted"; then
-      die_of_init_change "the file in $name"
-    fi
-  done
-}
-
-# desired_variable ID NAME: returns in REPLY the value of a variable in the new container. Fails if it is unset. A
-# default of the new image counts only if the present container ID has the variable too.
-desired_variable() {
-  local id=$1 name=$2 i
-  if [[ -n ${secret_values[$name]+set} ]]; then
-    REPLY=${secret_values[$name]}
-    return 0
-  fi
-  for ((i = ${#flags[@]} - 1; i >= 0; --i)); do
-    if [[ ${flags[i]} == "--env=$name="* ]]; then
-      REPLY=${flags[i]#*=*=}
-      return 0
-    fi
-  done
-  [[ -n ${container[$id.env.$name]+set} && -n ${image_details[$image_id.env.$name]+set} ]] || return 1
-  REPLY=${image_details[$image_id.env.$name]}
-}
-
-# has_new_secret PATH: tests whether PATH in the container is a mounted secret that is about to change.
-has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_secret secrets "${1#/run/secrets/}"; }
-
-# is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
-is_installed_secret() {
-  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f ${path_of[$1]/<service>/$service}/$2 ]]
-}
-
-# is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
-# host has a copy of it.
-is_installed_config() {
-  local name=${input_names[$2]}
-  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" ]] &&
-    [[ -f ${path_of[config]/<service>/$service}/$name ]]
-}
-
-# die_of_init_change SUBJECT
-die_of_init_change() {
-  local step="make it with the program's own tools"
-  if [[ $1 == *PASSWORD* && -n $password_change ]]; then
-    step="run \`herdc exec $(quoted "$service") -- $password_change\`"
-  fi
-  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
-    "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
-    "$(name_init_option)"
-}
-
-name_init_option() {
-  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
-  advice ' (--allow-init-change for this script)' ''
-}
-
-# require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
-# deployed DESCRIPTION, unless its location does too.
-require_same_external_init_env() {
-  local deployed=$1 entry name location
-  [[ -z ${options[allow_init_change]} && -n $deployed ]] || return 0
-  for entry in "${external_init_env[@]}"; do
-    read -r name location <<<"$entry"
-    if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
-      die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
-        "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
-        "destination. If the data does accept it, use \`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
-    fi
-  done
-}
-
-# has_new_value NAME DESCRIPTION: tests whether a variable differs from that in a description, or the secret that it
-# holds or names is about to change.
-has_new_value() {
-  local pattern="^([$]')?--(secret-)?env=$1=" present wanted
-  present=$(grep -E "$pattern" <<<"$2") || true
-  wanted=$(grep -E "$pattern" <<<"$desired_description") || true
-  if [[ $wanted != "$present" ]]; then
-    return 0
-  elif [[ $wanted == --secret-env=* ]]; then
-    any_copy_differs is_installed_secret env-secrets "${wanted#*=*=}"
-  else
-    has_new_secret "${wanted#*=*=}"
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/decision.sh =============================================================================================
-add_runtime_file service/decision.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Deciding what to do with the service's container. Nothing here changes anything.
-import common/messages docker/containers host/inventory service/contents
-import service/adoptable service/changes service/completion service/containers service/data_guards service/description
-import service/gate service/health service/inputs service/isolation service/limits service/names service/network
-import service/options service/outcomes service/phase service/secrets service/settings service/volumes
-
-# The result of `decide`, from the least to the most disruptive:
-#
-#   keep              Nothing differs.
-#   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
-#   reload            Its files differ, and it can load them after a signal.
-#   restart           It has stopped without completing, or its files differ and it cannot reload them.
-#   replace           It needs a new container.
-#   adopt             The container is unmanaged. Reports call this `replace` too.
-#   add               There is no container.
-action=''
-
-# Sets `action`, and `changes` to its reasons. Exits if the container must not be touched.
-decide() {
-  local id=${id_of[$service]-}
-  forget_changes
-  if [[ -z $id ]]; then
-    action=add
-    return 0
-  elif [[ -n $may_adopt ]] && ! is_managed "$id"; then
-    inspect_role "$service"
-    action=adopt
-    add_change "the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd"
-    return 0
-  fi
-
-  require_managed "$service"
-  [[ ${container[$id.state]} != paused ]] ||
-    die "$could_not_run" "container $service is paused; run \`docker unpause $(quoted "$service")\` first"
-  compare_setting name "${renamed:-$service}" "$service"
-  if ! needs_no_replacement "$id"; then
-    action=replace
-    find_definition_changes "$id"
-  elif is_restart_pending "$id"; then
-    action=replace
-    add_change "a restart was requested"
-  elif has_drifted "$id"; then
-    action=replace
-    add_change "$check_message"
-  else
-    decide_for_current "$id"
-  fi
-}
-
-# needs_no_replacement ID: tests whether an inspected container has the desired definition, or can get it in place.
-needs_no_replacement() {
-  local id=$1
-  has_desired_definition "$id" &&
-    has_secret_values "$id" &&
-    has_identity "$id" &&
-    ! find_unguarded_path "$id" &&
-    can_update_in_place "$id"
-}
-
-# is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement or an
-# adoption counts.
-is_restart_pending() {
-  [[ -n ${options[restart]} ]] && ! has_two_containers || return 1
-  ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
-}
-
-# has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
-# container, and neither is the answer of a program that is still starting.
-has_drifted() {
-  local id=$1 status=0
-  ((${#drift_check[@]} > 0)) && is_running "$id" && ! has_two_containers || return 1
-  [[ ${container[$id.health]} =~ ^(healthy|none)$ ]] || passes_check "$id" || return 1
-  run_drift_check || status=$?
-  ((status == 1))
-}
-
-# find_definition_changes ID: lists everything that a replacement changes.
-find_definition_changes() {
-  local id=$1 present
-  without_updatable_flags "${container[$id.label.org.herdc.definition]-}"
-  present=$REPLY
-  without_updatable_flags "$desired_description"
-  compare_descriptions "$present" "$REPLY"
-  if find_unguarded_path "$id"; then
-    add_change "disk of $REPLY: unguarded -> guarded"
-  fi
-  has_identity "$id" || find_network_drift "$id"
-  find_limit_changes "$id"
-  find_client_change "$(print_service_rules)" || true
-  find_input_changes || true
-}
-
-# decide_for_current ID: chooses among the actions that keep the container.
-decide_for_current() {
-  local id=$1 state=${container[$1.state]}
-  find_limit_changes "$id"
-  find_names_drift
-  find_network_drift "$id"
-  find_firewall_drift
-  find_accepted_losses
-
-  if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
-    action=restart
-    add_change "state: $(describe_state "$id")"
-    find_input_changes || true
-  elif find_input_changes; then
-    action=restart
-    if [[ -n $config_reload && -z $needs_restart && $state == running ]]; then
-      action=reload
-    fi
-  elif ((${#changes[@]} > 0)); then
-    action='update in place'
-  else
-    action=keep
-  fi
-}
-
-# Exits if the action would start a process on a network that is missing, or on data that it must not use.
-require_safe_start() {
-  [[ $action != keep && $action != 'update in place' ]] || return 0
-  require_external_networks
-  require_identity_support
-  if exists "$service"; then
-    require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
-  fi
-  require_same_data_version
-  require_same_init_env
-  case $action in
-    adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
-    add) require_only_writer ${options[adopt]:+"${!predecessors[@]}"} ;;
-    reload) ;;
-    *) require_only_writer ;;
-  esac
-}
-
-# Logs the action and its reasons.
-log_decision() {
-  local text=${action/adopt/replace}
-  if [[ $text == replace || $text == restart ]] && is_gated "${id_of[$service]}"; then
-    text+=' (gated)'
-  fi
-  log_action "$text"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/definition.sh ===========================================================================================
-add_runtime_file service/definition.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The parts of the script's `docker run` command on this host.
-import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/settings
-
-flags=()                  # all flags but --detach and --name
-plain_flags=()            # the same without the variables that contain secrets
-declare -gA flag_value=() # the last value of each flag, by its name
-image=''                  # the reference of the image
-args=()                   # the arguments that follow it
-joined_networks=()        # Docker's names of the service's networks; the command has the first one
-host_entries=()           # NAME:ADDRESS for each name that the container resolves without DNS
-has_names_file=''         # `yes` if it mounts those as /etc/hosts; otherwise they are --add-host flags
-moved_names=()            # the entries that override those of this script; see host/moved_names.sh
-
-# Sets `joined_networks`. Their names depend on the deployment's first name on this host; see host/networks.sh.
-name_networks() {
-  local entry
-  joined_networks=()
-  for entry in "${networks[@]}"; do
-    case $entry in
-      default) joined_networks+=("herd-$first_name") ;;
-      external:*) joined_networks+=("${entry#*:}") ;;
-      *) joined_networks+=("herd-${first_name}_${entry/:/_}") ;;
-    esac
-  done
-}
-
-# load_definition [ARG...]: runs the script's `definition`, and sets the variables above. Appends the ARGs to `args`.
-load_definition() {
-  local i=2 # after `docker run`
-  definition
-  name_networks
-  flags=() plain_flags=() flag_value=() host_entries=("${host_names[@]}") has_names_file=''
-  for (( ; i < ${#run_command[@]}; ++i)); do
-    [[ ${run_command[i]} == --* ]] || break
-    add_flag "${run_command[i]}"
-  done
-  image=${run_command[i]}
-  args=("${run_command[@]:i+1}" "$@")
-  add_group_entries
-  apply_moved_names
-}
-
-# add_flag FLAG
-add_flag() {
-  local flag=$1 value=${1#*=} name=${1%%=*}
-  case $flag in
-    --detach | --name=*) return 0 ;;
-    --network=*)
-      value=${joined_networks[0]:-$value} # it differs from the script's only after a take-over
-      flag=--network=$value
-      ;;
-    --add-host=*) host_entries+=("$value") ;;
-    "--mount=type=bind,source=${path_of[mounted_names]/<service>/$service},target=/etc/hosts"*) has_names_file=yes ;;
-  esac
-
-  flags+=("$flag")
-  flag_value[${name#--}]=$value
-  if [[ $name != --env ]] || ! is_listed "${value%%=*}" "${assembled_env[@]}"; then
-    plain_flags+=("$flag")
-  fi
-}
-
-# Adds the hosts of `host_name_groups` to `host_entries`.
-add_group_entries() {
-  local name
-  ((${#host_name_groups[@]} > 0)) || return 0
-  load_cluster_hosts
-  for name in "${cluster_hosts[@]}"; do
-    if [[ -n ${host_address[$name]} ]] && is_listed "${host_group[$name]}" "${host_name_groups[@]}"; then
-      host_entries+=("$name:${host_address[$name]}")
-    fi
-  done
-}
-
-# Sets `moved_names`, and applies them to `host_entries`.
-apply_moved_names() {
-  local entry
-  read_moved_names moved_names "$service" "$generated_directory"
-  ((${#moved_names[@]} > 0)) || return 0
-  drop_entries host_entries "${moved_names[@]}"
-  for entry in "${moved_names[@]}"; do
-    if [[ $entry != *: ]]; then
-      host_entries+=("$entry")
-    fi
-  done
-}
-
-# mount_source TARGET: returns in REPLY the host path or the Docker volume that the command mounts at TARGET, or else
-# the empty string.
-mount_source() {
-  local target=$1 flag quote='"'
-  REPLY=''
-  for flag in "${flags[@]}"; do
-    [[ $flag == --mount=* ]] || continue
-    # The value is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
-    flag=${flag//$quote$quote/$'\n'}
-    flag=${flag//$quote/}
-    flag=${flag//$'\n'/$quote}
-    if [[ $flag, == *",target=$target,"* ]]; then
-      flag=${flag#*,source=}
-      REPLY=${flag%%,target=*}
-    fi
-  done
-}
-
-# is_mount_point TARGET: tests whether the command mounts anything at a path in the container.
-is_mount_point() {
-  local flag
-  for flag in "${flags[@]}"; do
-    [[ $flag != "--tmpfs=$1:"* ]] || return 0
-  done
-  mount_source "$1"
-  [[ -n $REPLY ]]
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/description.sh ==========================================================================================
-add_runtime_file service/description.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
-# replaced, and a description, from which the differences are listed.
-import common/messages docker/containers docker/flags service/definition service/image service/settings
-
-desired_description='' # one quoted shell word per line
-digest_input=''        # the part of it that the digest covers
-desired_digest=''      # sha256:HEX, once find_desired_digest has run
-
-# Sets the first two variables. The definition must have been loaded, and the image must have been looked up.
-describe_definition() {
-  local i
-  local -a words=("--image-id=$image_id" "${flags[@]}" ${health_command:+"--health-cmd=$health_command"})
-  words+=("${secret_env[@]/#/--secret-env=}")
-  # The arguments are numbered, so that their order counts and none can be mistaken for a flag.
-  for i in "${!args[@]}"; do
-    words+=("--argument=$((i + 1))=${args[i]}")
-  done
-  printf -v desired_description '%q\n' "${words[@]}"
-
-  # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
-  without_updatable_flags "$desired_description"
-  digest_input=herd-create-2$'\n'$REPLY
-  desired_digest=''
-  printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
-}
-
-# Sets `desired_digest`, or exits.
-find_desired_digest() {
-  local digest
-  [[ -z $desired_digest ]] || return 0
-  digest=$(exec sha256sum <<<"$digest_input") || die "$could_not_run" "cannot compute the digest of the definition"
-  desired_digest=sha256:${digest%% *}
-}
-
-# has_desired_definition ID: tests the digest of an inspected container. The same description implies the same digest.
-has_desired_definition() {
-  local id=$1
-  if [[ -n $desired_description && ${container[$id.label.org.herdc.definition]-} == "$desired_description" ]]; then
-    return 0
-  fi
-  find_desired_digest
-  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]]
-}
-
-# without_updatable_flags DESCRIPTION: returns the other lines in REPLY. limits.sh compares those flags instead.
-without_updatable_flags() {
-  local line kept=''
-  while IFS= read -r line; do
-    if [[ -n $line ]] && ! is_updatable "$line"; then
-      kept+=$line$'\n'
-    fi
-  done <<<"$1"
-  REPLY=${kept%$'\n'}
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/disk_guards.sh ==========================================================================================
-add_runtime_file service/disk_guards.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Making Docker refuse a container whose disk is missing or is a different one.
-#
-# Docker starts containers without these scripts: at boot, after a crash, and for `docker start`. So each directory on a
-# data disk has a guard, a file that only this disk has, and its containers have a mount that fails without the file.
-#
-# The guard is .herd-volume.KEY, where KEY identifies the directory and the host. It is next to the directory, and is
-# the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
-# with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
-# view of the directory. Docker resolves a target inside the container, and cannot create it there.
-import common/files common/messages common/paths docker/containers host/ownership host/volume_files
-import service/options service/settings
-
-readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
-
-# The results of locate_guard.
-declare -gA guard=([key]='' [directory]='' [file]='' [is_inside]='')
-
-# locate_guard PATH: sets `guard` for a directory.
-locate_guard() {
-  local path=$1 owner_name owner_host digest
-  read -r owner_name owner_host _ <<<"${owner_history[0]}" # a take-over replaces no container
-  digest=$(sha256sum <<<"$owner_name $owner_host $path")
-  path=$(realpath --canonicalize-missing -- "$path")
-  guard=([key]=${digest:0:16} [directory]=${path%/*}/ [is_inside]='')
-  if mountpoint -q -- "$path"; then
-    guard[directory]=$path/
-    guard[is_inside]=yes
-  fi
-  guard[file]=${guard[directory]}.herd-volume.${guard[key]}
-}
-
-# was_guarded PATH: sets `guard`, and tests whether the directory has ever had it.
-was_guarded() { [[ -d $guard_index ]] && locate_guard "$1" && [[ -e $guard_index/${guard[key]} ]]; }
-
-# is_on_data_disk PATH: tests whether a directory exists, on a file system that the host can boot without.
-is_on_data_disk() {
-  local mount_point
-  [[ -d $1 ]] && mount_point=$(findmnt --noheadings --output TARGET --target "$1") || return 1
-  [[ $mount_point != / && $mount_point != "$(findmnt --noheadings --output TARGET --target "$state_root")" ]]
-}
-
-# needs_guard PATH: tests whether a directory should have a guard, and then sets `guard`.
-needs_guard() {
-  local path=$1
-  if was_guarded "$path"; then
-    return 0
-  fi
-  is_on_data_disk "$path" && locate_guard "$path" && [[ -w ${guard[directory]} ]] || return 1
-  # Docker copies the files and the owner from the image only to a named volume that is completely empty.
-  [[ -z ${guard[is_inside]} || -n $(find "${guard[directory]}" -mindepth 1 -print -quit) ]]
-}
-
-# require_guard PATH: exits if a directory has lost its guard.
-require_guard() {
-  local path=$1
-  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
-    die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
-      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
-  fi
-}
-
-# write_guard PATH: creates the guard of a checked directory, if it needs one.
-write_guard() {
-  local path=$1
-  needs_guard "$path" || return 0
-  if [[ -L ${guard[file]} || ! -f ${guard[file]} ]]; then
-    write_volume_file "${guard[directory]%/}" "${guard[file]##*/}" 'Containers do not start without this file.' ||
-      die "$could_not_run" "cannot write ${guard[file]}"
-  fi
-  if [[ ! -e $guard_index/${guard[key]} ]]; then
-    write_durably "$guard_index/${guard[key]}" 0644 "$path" || die "$could_not_run" "cannot write to $guard_index"
-  fi
-}
-
-# guard_mounts ARRAY_NAME: fills an associative array with the sources of the mounts for `guard`, by target.
-guard_mounts() {
-  local -n source_at=$1
-  local target=$guard_targets/${guard[key]}
-  source_at=(["$target"]=${guard[file]})
-  if [[ -n ${guard[is_inside]} ]]; then
-    source_at=(["$target"]=${guard[directory]%/} ["$target/${guard[file]##*/}"]=$guard_index/${guard[key]})
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/exec.sh =================================================================================================
-add_runtime_file service/exec.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Running a command in the service's container, or in a temporary one like it.
-import common/messages common/this_host
-import service/begin service/containers service/data_guards service/definition service/image service/isolation
-import service/network
-import service/options service/secrets service/settings service/volumes
-
-# Implements --exec. The command gets the standard streams of this script, and decides its exit status.
-execute() {
-  local -a words=("${further_args[@]}")
-  if ((${#words[@]} == 0)); then
-    words=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
-  fi
-  if [[ -n ${options[rm]} ]]; then
-    execute_in_new_container "${words[@]}"
-  fi
-
-  read_service_containers
-  if exists "$service"; then
-    require_managed "$service"
-  fi
-  if ! exists "$service" || ! is_running "${id_of[$service]}"; then
-    die "$could_not_run" "$service is not running on $host; --rm runs the command in a new container"
-  fi
-  exec docker exec --interactive ${options[tty]:+--tty} "${id_of[$service]}" "${words[@]}"
-}
-
-# execute_in_new_container COMMAND...: the container has the image, the variables, the mounts and the networks of the
-# service, but neither its ports nor its aliases.
-execute_in_new_container() {
-  local name=$service.exec-$$ flag
-  local -a words=("--name=$name")
-  load_desired_state
-  require_valid_copies
-  for flag in "${plain_flags[@]}"; do
-    case $flag in
-      --publish=* | --network-alias=* | --mac-address=* | --restart=* | --entrypoint=* | --health-* | --log-*) ;;
-      *) words+=("$flag") ;;
-    esac
-  done
-  guard_flags words
-  identity_flags words temporary
-  words+=(--rm --interactive ${options[tty]:+--tty} --no-healthcheck --log-driver=none "--entrypoint=$1")
-
-  create_with_secrets "${words[@]}" "$image_id" "${@:2}" </dev/null >/dev/null ||
-    die "$could_not_run" "failed to create a container of $service"
-  connect_further_networks "$name" || die "$could_not_run" "failed to connect container $name to its networks"
-  exec docker start --attach --interactive "$name"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/gate.sh =================================================================================================
-add_runtime_file service/gate.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The rolling-update gate.
-#
-# Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
-# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
-# is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/files common/messages common/paths common/report common/this_host
-import docker/answers docker/containers docker/fetch
-import service/containers service/definition service/isolation service/options service/peers service/settings
-
-# One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
-# digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
-# without the file has never run the service.
-roll_digest='' # identifies the desired definition; the same on all hosts
-
-# write_roll_state STATE
-write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
-
-# Returns the state in REPLY, which is empty if there is none.
-read_roll_state() {
-  REPLY=''
-  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
-    REPLY=$(<"${path_of[roll]/<service>/$service}")
-  fi
-}
-
-# Sets `roll_digest`. The gate uses it to update the leader last. It covers the image's reference and recorded ID,
-# because images that are built on each host have different IDs. Its first word is a version: changing that makes every
-# host report its definition to the gate again.
-find_roll_digest() {
-  local member
-  has_gate || return 0
-  roll_digest=$(
-    for member in "${hosts[@]}"; do
-      at_host "$member"
-      definition
-      printf '%s\0' herd-roll-3 "$member" "${recorded_ids:-$recorded_id}" "$health_command" "${secret_env[@]}" \
-        "${run_command[@]}"
-    done | sha256sum
-  )
-  roll_digest=${roll_digest%% *}
-}
-
-# Tests whether the gate has yet to learn that this host runs the desired definition.
-is_outcome_unreported() { has_gate && read_roll_state && [[ $REPLY != "$roll_digest" ]]; }
-
-# Returns the status of the leader check, or 1 if there is none.
-is_leader() {
-  ((${#leader_check[@]} > 0)) && container_message 15 exec "$service" "${leader_check[@]}" >/dev/null
-}
-
-# is_gated ID: tests whether stopping an inspected container needs the gate's approval.
-is_gated() { has_gate && is_running "$1"; }
-
-# report_waiting REASON [SERVICE]
-report_waiting() {
-  report_string waiting "$1"
-  print_report service "${2:-$service}"
-}
-
-# --- Running the command ---
-
-# Prints HOST@ADDRESS:PORT for each member, separated by commas.
-print_members() (
-  local member list=''
-  [[ -n $ready_port ]] || return 0
-  for member in "${hosts[@]}"; do
-    at_host "$member"
-    list+=,$member@$address:$ready_port
-  done
-  printf '%s' "${list#,}"
-)
-
-# run_gate OPERATION SERVICE DEFINITION SECONDS [FLAG...]: runs the gate in a temporary container with the FLAGs and the
-# service's installed secrets, and prints its output. This works even if the service's own container is broken.
-run_gate() {
-  local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
-  local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
-  words+=("${@:5}")
-  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
-    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
-  fi
-  # The image may belong to a service that does not run on this host.
-  fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
-  gate_image_id=$REPLY
-  container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
-    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
-    adapt_gate_advice "$name"
-}
-
-# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
-# run the scripts.
-adapt_gate_advice() {
-  sed -E "${is_run_by_herdc:+
-    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
-    s/; [^;]*\\.sh\\b.*//
-    s/this script/the source/
-  }"
-}
-
-# gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.
-gate_network_flags() {
-  local -n network_flags=$1
-  network_flags=("${host_entries[@]/#/--add-host=}" ${flag_value[network]:+"--network=${flag_value[network]}"})
-  helper_flags "$1"
-}
-
-# ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
-ask_gate() {
-  local status=0
-  local -a network
-  gate_network_flags network
-  show_activity "waiting for the rolling-update gate of $service"
-  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
-  end_activity
-  return "$status"
-}
-
-# --- Operations ---
-
-# Exits if the gate reports that the data on this host belongs to another member. Other errors of the gate are ignored.
-require_own_member() {
-  local flag reason status=0
-  local -a data_flags=()
-  has_gate || return 0
-  for flag in "${flags[@]}"; do
-    case $flag in
-      --env=* | --user=*) data_flags+=("$flag") ;;
-      --mount=*"source=$state_root/"*) ;; # configuration and secrets, which may not exist yet
-      --mount=*) data_flags+=("$flag,readonly") ;;
-    esac
-  done
-  reason=$(ask_gate data "$roll_digest" 0 "${data_flags[@]}") || status=$?
-  ((status != waiting)) || die "$could_not_run" "nothing was changed: $reason"
-}
-
-# may_join: passes the gate before the first start on this host, or returns 3. The gate allows it if no ensemble exists
-# yet. An error of the gate blocks the start, because an extra member could create a second quorum.
-may_join() {
-  local reason status=0
-  read_roll_state
-  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
-  reason=$(ask_gate join "$roll_digest" 0) || status=$?
-  ((status != 0)) || return 0
-
-  reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
-  report_waiting "$reason"
-  return "$waiting"
-}
-
-# enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
-enter_gate() {
-  is_running "$1" || return 0
-  if has_gate && is_gate_skipped "$service"; then
-    log "bypassing the rolling-update gate (--skip-gate)"
-  elif has_gate; then
-    take_rolling_lock
-  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
-    postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
-  fi
-}
-
-take_rolling_lock() {
-  local reason status=0
-  local -a leader_flags=()
-  if ! write_roll_state waits; then
-    postpone_update "cannot write to ${path_of[roll]%/*}"
-    return "$waiting"
-  fi
-  if is_leader; then
-    leader_flags=(--env=HERD_IS_LEADER=true)
-  fi
-  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${leader_flags[@]}") || status=$?
-  ((status != 0)) || return 0
-
-  postpone_update "${reason:-${gate[0]} exited with status $status}" || true
-  log_error "the running container was not changed; try again later," \
-    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
-  return "$waiting"
-}
-
-# postpone_update REASON: reports the reason, and returns 3.
-postpone_update() {
-  log_error "update postponed: $1"
-  report_waiting "$1"
-  return "$waiting"
-}
-
-# leave_gate OUTCOME: reports the outcome and releases the lock. OUTCOME is `works` (the new container is healthy),
-# `failed` (rolled back) or `back` (rolled back without a health check). Returns 3 if the lock is kept because a member
-# is still missing.
-leave_gate() {
-  local outcome=$1 state reason status=0 seconds=0
-  is_outcome_unreported || return 0
-  read_roll_state
-  state=$REPLY
-  if [[ $state == waits ]]; then
-    seconds=${options[wait]}
-  fi
-
-  reason=$(ask_gate "$outcome" "$roll_digest" "$seconds") || status=$?
-  if ((status != 0)); then
-    [[ $state == waits ]] || return 0 # this host holds no lock, and the next run reports the outcome again
-    log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $status};" \
-      "$run_again"
-    report_waiting "still holding the rolling-update lock: $reason"
-    return "$waiting"
-  fi
-
-  if [[ $outcome == works ]]; then
-    state=$roll_digest
-  elif [[ -n $state ]]; then
-    state=$outcome
-  else
-    return 0 # the first start has failed, so the next one must pass may_join again
-  fi
-  write_roll_state "$state" ||
-    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
-}
-
-# may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
-# 3. The FLAGs are those of run_gate.
-may_leave() {
-  local id=$1 name=$2 reason status=0
-  local container_name=${container[$id.name]}
-  if [[ ${container[$id.state]} == paused ]]; then
-    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
-    return "$could_not_run"
-  fi
-  has_gate || return 0
-  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
-  ((status != 0)) && ! is_gate_skipped "$name" || return 0
-
-  reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
-  report_waiting "$reason" "$name"
-  return "$waiting"
-}
-
-# Implements --break-lock.
-break_rolling_lock() {
-  local reason
-  if ! has_gate; then
-    log "the service has no rolling-update gate, so there is no lock"
-    return 0
-  fi
-  reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
-  log "the rolling-update lock is released${reason:+; $reason}"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/health.sh ===============================================================================================
-add_runtime_file service/health.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Whether a container is healthy.
-#
-# There are three kinds of checks. A `command` runs in the container. This host sends a `request` over HTTP or TCP,
-# which needs no program in the image, and which the label org.herdc.check describes. With `none`, the container only
-# has to keep running, or to complete; see completion.sh.
-#
-# This module runs a check whenever its result is needed. Docker runs a command too, but its result can be minutes old.
-import common/messages common/this_host common/waiting docker/answers docker/checks docker/containers docker/images
-import service/completion service/containers service/create service/definition service/image service/options
-import service/peers service/secrets service/settings
-
-# These are in seconds. An image must not be able to delay a deployment for good.
-readonly max_image_start_period=1800
-readonly max_image_check_timeout=60
-readonly max_retry_seconds=10 # after this time, a `command` that has failed is not tried again
-
-readonly default_check_timeout=30 default_check_retries=3 # those of Docker
-readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
-readonly brief_trial_seconds=10
-
-# The results of check_health.
-health=''       # healthy, unhealthy, starting, or none if there is no check
-check_output='' # why the last check has failed
-
-# The next two functions tell the kind of the check from the definition and the image.
-has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
-
-has_command_check() {
-  [[ -z ${flag_value['no-healthcheck']-} ]] &&
-    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]
-}
-
-# request_check_of ID: returns in REPLY "PROTOCOL PORT TIMEOUT_MS START_PERIOD RETRIES HOST PATH" for an inspected
-# container. Fails if its check is of another kind, or if it has only inherited the label from its image.
-request_check_of() {
-  local description=${container[$1.label.org.herdc.definition]-}
-  [[ -z $description || $description == *--label=org.herdc.check=* ]] || return 1 # a very long one is left out
-  REPLY=${container[$1.label.org.herdc.check]-}
-  [[ -n $REPLY && ${container[$1.health]} == none ]]
-}
-
-# check_health ID [ATTEMPTS]: runs the check of an inspected container, and sets the variables above. By default, a
-# check that fails is repeated as often as its `retries` allow.
-check_health() {
-  local id=$1 attempts=${2-} has_failed=''
-  health=${container[$id.health]} check_output=''
-  is_running "$id" || return 0
-  if request_check_of "$id"; then
-    send_requests "$id" "$REPLY" "$attempts" || has_failed=yes
-  elif [[ $health != none ]]; then
-    run_health_command "$id" "$attempts" || has_failed=yes
-  else
-    return 0
-  fi
-
-  if [[ -z $has_failed ]]; then
-    health=healthy
-  elif is_starting "$id"; then
-    health=starting
-  else
-    health=unhealthy
-  fi
-}
-
-# send_requests ID DESCRIPTION ATTEMPTS: tests whether a request succeeds, and otherwise sets `check_output`.
-# DESCRIPTION is the result of request_check_of. ATTEMPTS may be empty.
-send_requests() {
-  local id=$1 description=$2 attempts=$3 protocol port timeout retries name path attempt
-  local ip=${container[$id.ip]:-$address} # a container with host networking has no address of its own
-  [[ $description =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 1
-  read -r protocol port timeout _ retries name path <<<"$description"
-  for ((attempt = 1; attempt <= ${attempts:-10#$retries}; ++attempt)); do
-    if ((attempt > 1)); then
-      sleep 1
-    fi
-    if check_output=$(LC_ALL=C exec perl -e "${runtime_files['service/send_request.pl']}" -- \
-      "$protocol" "$ip" "$port" "$timeout" "$name" "$path" 2>&1); then
-      return 0
-    fi
-  done
-  check_output="$protocol check of $ip:$port: $check_output"
-  return 1
-}
-
-# run_health_command ID ATTEMPTS: works like send_requests for a `command`.
-run_health_command() {
-  local id=$1 attempts=$2 deadline=$((SECONDS + max_retry_seconds)) retries seconds attempt status
-  local -a command
-  health_command_of "$id" command
-  read -r _ _ retries <<<"${container[$id.check_timing]}"
-  attempts=${attempts:-$((retries > 0 ? retries : default_check_retries))}
-  command_timeout_of "$id"
-  seconds=$REPLY
-
-  for ((attempt = 1; attempt <= attempts && SECONDS <= deadline; ++attempt)); do
-    if ((attempt > 1)); then
-      sleep 1
-    fi
-    status=0
-    run_in_container container_message "$id" "$seconds" "${command[@]}" || status=$?
-    if ((status == 0)); then
-      check_output=''
-      return 0
-    fi
-    check_output=${REPLY:-the command exited with status $status, and printed nothing}
-  done
-  return 1
-}
-
-# command_timeout_of ID: returns in REPLY the time limit of a `command`, in whole seconds. It includes one second for
-# the start of the Docker client.
-command_timeout_of() {
-  local nanoseconds
-  read -r _ nanoseconds _ <<<"${container[$1.check_timing]}"
-  REPLY=$((nanoseconds > 0 ? (nanoseconds - 1) / 1000000000 + 1 : default_check_timeout))
-  if [[ -z ${flag_value['health-timeout']-} ]] && ((REPLY > max_image_check_timeout)); then
-    REPLY=$max_image_check_timeout
-  fi
-  REPLY=$((REPLY + 1))
-}
-
-# passes_check ID
-passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
-
-# is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
-is_starting() {
-  local id=$1 start_period
-  [[ ${container[$id.health]} == none || ${container[$id.health]} == starting ]] || return 1
-  start_period_of "$id"
-  start_period=$REPLY
-  seconds_since "${container[$id.started]}"
-  ((REPLY < start_period))
-}
-
-# start_period_of ID: returns in REPLY for how many seconds a container counts as `starting` while its check fails.
-start_period_of() {
-  local id=$1 nanoseconds
-  if request_check_of "$id" && [[ $REPLY =~ ^[A-Z]+\ [0-9]+\ [0-9]+\ ([0-9]+)\  ]]; then
-    REPLY=$((10#${BASH_REMATCH[1]}))
-    return 0
-  fi
-  read -r nanoseconds _ <<<"${container[$id.check_timing]}"
-  REPLY=$((nanoseconds / 1000000000))
-  if [[ -n ${flag_value['health-start-period']-} ]]; then
-    return 0
-  elif ((REPLY == 0)); then
-    REPLY=$default_image_start_period
-  elif ((REPLY > max_image_start_period)); then
-    REPLY=$max_image_start_period
-  fi
-}
-
-# --- Waiting ---
-
-# Returns in REPLY for how many seconds this run waits for a container.
-time_limit() {
-  REPLY=${options[wait]}
-  if [[ ${options[trial]} == brief ]] && ((REPLY > brief_trial_seconds)); then
-    REPLY=$brief_trial_seconds
-  fi
-}
-
-# await_health ROLE started|touched|untouched: waits for a container. The second argument tells whether this run has
-# just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy or has
-# completed, 1 if it is unhealthy, and 3 if it is waiting for other hosts or stays on trial.
-await_health() {
-  local status=0
-  show_activity "waiting until $service is healthy"
-  poll_health "$@" || status=$?
-  end_activity
-  return "$status"
-}
-
-# poll_health ROLE TREATMENT: implements await_health.
-poll_health() {
-  local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 crashed_at=0 restarts=0
-  read_uptime
-  began=$REPLY
-  if [[ $treatment == started ]]; then
-    pause_after_start "$id" # `docker start` has reset the count of restarts
-  else
-    inspect_role "$role"
-    restarts=${container[$id.restarts]}
-  fi
-
-  while :; do
-    read_uptime # first, so that the inspection is at least this recent
-    waited=$(((REPLY - began) / 100))
-    inspect_role "$role"
-    check_health "$id" 1
-    if has_completed "$id"; then
-      record_completion "$id"
-      return "$converged"
-    elif ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
-      may_crash "$id" || return "$failed"
-      crashed_at=$waited restarts=${container[$id.restarts]}
-    elif has_become_healthy "$id" "$treatment" "$waited" "$((waited - crashed_at))"; then
-      return "$converged"
-    fi
-
-    if is_out_of_time "$id" "$waited"; then
-      break
-    elif [[ ${options[trial]} == judge ]] && is_crashing "$id" && ! may_complete; then
-      # It may only have lacked the other services. A start resets Docker's count of the crashes, and its delay.
-      { change_container stop "$role" && start_container "$role"; } || return "$failed"
-      crashed_at=$waited restarts=0
-    fi
-    pause_between_checks "$id" "$waited"
-    forget_details "$id"
-  done
-
-  if [[ ${options[trial]} == brief ]] || { is_running "$id" && is_waiting_for_peers; }; then
-    return "$waiting"
-  fi
-  return "$failed"
-}
-
-# may_crash ID: tests whether Docker restarts an inspected container, and that is no failure yet. A container on trial
-# may lack other services, and one that runs once may need several attempts.
-may_crash() {
-  is_running_state "${container[$1.state]}" || return 1
-  [[ -z ${options[trial]} ]] || return 0
-  may_complete
-}
-
-# has_become_healthy ID TREATMENT SECONDS_WAITED SECONDS_WITHOUT_CRASH
-has_become_healthy() {
-  local id=$1 treatment=$2 waited=$3 steady=$4
-  if ((waited < options[wait])) && is_crashing "$id"; then
-    return 1 # it has been healthy between its crashes before
-  elif ((waited < options[wait])) && has_previous_completed; then
-    return 1 # its exit status is worth waiting for
-  elif [[ $health == none ]]; then
-    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
-  else
-    [[ $health == healthy ]] && has_settled "$id" "$steady"
-  fi
-}
-
-# has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
-# it counts only after `ready`, or once Docker has a result too.
-has_settled() {
-  local id=$1 steady=$2
-  settle_time
-  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
-  seconds_since "${container[$id.started]}"
-  ((REPLY > settle_seconds)) # both times are rounded down
-}
-
-# Returns in REPLY the seconds of `ready`, unless this run waits for less.
-settle_time() {
-  time_limit
-  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
-}
-
-# is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
-# unless it stays on trial.
-is_out_of_time() {
-  local id=$1 waited=$2
-  time_limit
-  ((waited >= REPLY)) || return 1
-  [[ $health == starting && ${options[trial]} != brief ]] || return 0
-  start_period_of "$id"
-  ((waited >= REPLY)) || is_waiting_for_peers
-}
-
-# The next two functions wait until another inspection is likely to be the last one, because each costs a process.
-
-# pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
-pause_after_start() {
-  local id=$1
-  settle_time
-  local seconds=$REPLY
-  if has_request_check; then
-    return 0 # a request needs the container's address
-  elif has_command_check; then
-    await_container_event "$id" "$seconds"
-  else
-    sleep "$((seconds < 5 ? seconds : 5))"
-  fi
-}
-
-# pause_between_checks ID SECONDS_WAITED
-pause_between_checks() {
-  time_limit
-  local id=$1 seconds_left=$((REPLY - $2))
-  if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
-    wait_until 5 passes_check "$id" || true
-  elif [[ $health != none ]] && (($2 >= 10 && seconds_left > 5)); then
-    sleep 2 # a command takes CPU time from a program that starts slowly
-  else
-    sleep 1
-  fi
-}
-
-# --- Explaining a failure ---
-
-# show_log NAME: prints the last output of a container and of its health check, without the secrets.
-show_log() {
-  local name=$1
-  log_error "last log lines of container $name:"
-  container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
-  show_check_output
-}
-
-# Prints why the last check has failed, if it has.
-show_check_output() {
-  if [[ -n $check_output ]]; then
-    log_error "last health check output:"
-    hide_secrets <<<"$check_output" | { grep . || true; } | tail -n 5 | log_quoted
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/image.sh ================================================================================================
-add_runtime_file service/image.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The image of the service on this host.
-import common/files common/messages common/paths common/report common/this_host
-import docker/answers docker/client docker/fetch docker/images service/definition service/settings
-
-image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
-image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
-
-# find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
-# makes it available, and `plan` logs how. `look` tolerates a missing image.
-find_service_image() {
-  local how=$1 tagged_id
-  local -a wanted=("$image" "$recorded_id" "$recorded_digest" "$architecture")
-  if [[ $how == fetch ]]; then
-    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
-  fi
-
-  case $how in
-    fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
-    plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
-    look) find_local_image "${wanted[@]}" || REPLY='' ;;
-  esac
-  image_id=${REPLY:-$recorded_id}
-  image_to_run=$image
-  tagged_id=${image_named[$image]-} # only now, because fetching the image may have changed it
-  [[ $how == fetch && -n $recorded_id && $tagged_id != "$image_id" ]] || return 0
-
-  # The tag is only for the convenience of `docker ps`. Whoever has moved it must not choose what runs.
-  if [[ -z $tagged_id ]] && tag_image "$image_id" "$image"; then
-    return 0
-  fi
-  log "tag $image points to a different image on this host; using $image_id"
-  image_to_run=$image_id
-}
-
-# for_each_image COMMAND...: runs COMMAND REFERENCE ID DIGEST ARCHITECTURE for the images of the service and its gate.
-# Fails if one of them fails.
-for_each_image() {
-  local status=0
-  "$@" "$image" "$recorded_id" "$recorded_digest" "$architecture" || status=$?
-  if [[ -n $gate_image && $gate_image != "$image" ]]; then
-    "$@" "$gate_image" "$gate_id" "$gate_digest" "$architecture" || status=$?
-  fi
-  return "$status"
-}
-
-# Implements --pull.
-pull_images() {
-  for_each_image fetch_or_report || return "$could_not_run"
-  find_service_image fetch # this tags it, so that the update finds it with one call
-}
-
-# fetch_or_report REFERENCE ID DIGEST ARCHITECTURE: the report makes `herdc deploy` send the image.
-fetch_or_report() {
-  if ! fetch_image "$@"; then
-    report_string summary "${fetch_failure[registry]}"
-    print_report image "$1"
-    return 1
-  fi
-}
-
-# Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
-record_image() {
-  local file=${path_of[images]/<service>/$service} id
-  local -a earlier=() ids=("$image_id")
-  if [[ -r $file ]]; then
-    mapfile -t earlier <"$file"
-  fi
-  [[ ${earlier[0]-} != "$image_id" ]] || return 0
-  for id in "${earlier[@]}"; do
-    if [[ -n $id && $id != "$image_id" ]]; then
-      ids+=("$id")
-    fi
-  done
-
-  # Several builds can share a reference. A tag of its own protects this one from `docker image prune`.
-  if [[ $image =~ :[0-9a-f]{32}$ ]]; then
-    tag_image "$image_id" "$image-${image_id:7:12}" || true
-  fi
-  make_state_directory state && replace_file "$file" 0644 printf '%s\n' "${ids[@]}"
-}
-
-# Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.
-container_uid() {
-  local user=${flag_value[user]-}
-  if [[ -z $user ]]; then
-    image_id_of "$image_id" || return
-    user=${image_details[$REPLY.user]-}
-  fi
-  user=${user%%:*}
-  case $user in
-    '' | root) echo 0 ;;
-    *[!0-9]*) uid_in_image "$user" ;;
-    *) echo "$((10#$user))" ;;
-  esac
-}
-
-# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
-# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
-uid_in_image() {
-  local user=$1 reader=$service.herd-passwd entries='' name uid
-  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
-  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
-    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
-    docker_quiet rm --volumes "$reader" || true
-  fi
-
-  while IFS=: read -r name _ uid _; do
-    if [[ $name == "$user" ]]; then
-      echo "$uid"
-      return 0
-    fi
-  done <<<"$entries"
-  die "$could_not_run" "user $user is not in /etc/passwd of image $image; nothing was changed"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/incoming.sh =============================================================================================
-add_runtime_file service/incoming.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
-import common/lists common/messages common/report docker/client docker/images docker/volumes
-import host/contents host/data host/storage host/volume_states
-import service/anonymous_volumes service/begin service/blockers service/data_guards service/decision service/definition
-import service/description service/image service/options service/settings service/surge service/volumes
-
-# Implements --receive: creates the volume at a path of the container, marks it as incoming, and reports its storage.
-# A restore begins with an empty volume, and a copy continues with what an earlier attempt has left.
-receive_volume_here() {
-  local target=${options[receive]} storage name
-  lock_and_inspect
-  remove_surge kill # the test of an earlier attempt
-  check_declared_volumes
-  mount_source "$target"
-  storage=$REPLY
-  if [[ -n $storage ]]; then
-    name=${writable_volumes[$storage]-}
-    [[ -n $name ]] || die "$could_not_run" "$service does not write to $target"
-  else
-    name=$target
-    name_anonymous_volume "$target"
-    storage=$REPLY
-  fi
-
-  require_vacant "$storage"
-  set_volume_state "$storage" incoming "$name" "$service"
-  save_volume_states
-  create_private_parents
-  create_volumes
-  if [[ $name == "$target" ]] && ! inspect_volumes "$storage"; then
-    docker_quiet volume create "$storage" || die "$failed" "failed to create a Docker volume for $target"
-  fi
-  if is_listed "$storage" "${restored_storage[@]}"; then
-    empty_storage "$storage"
-  fi
-  forget_contents "$storage" # it may have had data here before
-  report_string storage "$storage"
-  print_report volume "$name"
-}
-
-# Keeps other users as far from the volumes of --hide as they were from their old copies.
-create_private_parents() {
-  local path
-  for path in "${hidden_storage[@]}"; do
-    [[ -n ${writable_volumes[$path]-} ]] || continue # another service creates it
-    (umask 077 && mkdir -p -- "${path%/*}/") || die "$failed" "failed to create the directory above $path"
-  done
-}
-
-# name_anonymous_volume TARGET: returns in REPLY the recorded name of the service's volume there, or records a new one.
-name_anonymous_volume() {
-  local target=$1 name
-  local -A names=()
-  # The old host has named the path. It must not be able to replace a program in the container.
-  [[ ${image_details[$image_id.volumes]-} =~ (^|$'\n')"$target"/?$'\n' ]] ||
-    die "$could_not_run" "the image of $service has no volume at $target; mount one there, or pass" \
-      "$(quoted "--allow-data-change=$target") to leave that data behind"
-  read_anonymous_record names
-  name=${names[$target]-}
-  if [[ -z $name ]]; then
-    name=$(head -c 32 /dev/urandom | sha256sum)
-    name=${name%% *}
-    names[$target]=$name
-    write_anonymous_record names
-  fi
-  REPLY=$name
-}
-
-# require_vacant STORAGE: exits if filling it could overwrite any data but that of an earlier attempt. Before a
-# restore, it moves away what a program has written since the volume was emptied.
-require_vacant() {
-  local storage=$1 other
-  read_volume_states
-  require_no_writer "$storage"
-  for other in "${marked_storage[@]}"; do
-    if has_state "$other" old && is_part_of "$storage" "$other"; then
-      die_of_state "$other"
-    fi
-  done
-  if has_state "$storage" incoming complete; then
-    return 0
-  fi
-  [[ ! -f $storage ]] || die "$could_not_run" "$storage is a single file, which cannot move"
-  if is_listed "$storage" "${restored_storage[@]}" && has_files "$storage" && was_emptied "$storage"; then
-    set_files_aside "$storage"
-    report_list notes "keeps the files that were in $storage before its restore in $REPLY"
-  fi
-  if [[ $storage == /* ]] || inspect_volumes "$storage"; then
-    ! has_files "$storage" ||
-      die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \
-        "Choose another path, or deploy without the move or the restore to use it as it is"
-  fi
-}
-
-# --- The test ---
-
-# Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
-# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --kill kills it.
-test_service() {
-  begin_changes
-  remove_surge
-  decide
-  require_safe_start
-  if find_test_blocker; then
-    report_list notes "$service was not tested before its start, because $REPLY"
-  else
-    require_free_ports
-    trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
-    prepare_surge
-    run_surge_container ||
-      die "$failed" "$service does not work in its new place. If it only needs its ports, its name or a service that" \
-        "starts later, pass $(service_option "$service" --skip-test); the move then cannot be undone"
-  fi
-  print_report service "$service"
-}
-
-# Returns in REPLY why the service gets no test, which must change only data that can be discarded.
-# Fails if there is no reason.
-find_test_blocker() {
-  local storage
-  if [[ -n ${options[skip_test]} ]]; then
-    REPLY='of --skip-test'
-    return 0
-  elif [[ ${flag_value[network]-} =~ ^(host|container:) ]]; then
-    REPLY='clients can reach it on the network of its host'
-    return 0
-  fi
-  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
-    if [[ ${writable_volumes[$storage]-} != - ]] && ! has_state "$storage" complete && has_files "$storage"; then
-      REPLY="it also writes to $storage, which has not moved"
-      return 0
-    fi
-  done
-  return 1
-}
-
-# Exits if a program listens on a port that the service publishes, which the test would not notice otherwise.
-require_free_ports() {
-  local protocol endpoint at wanted
-  local -a needed
-  list_ports "$desired_description" '' needed
-  while read -r protocol _ _ _ endpoint _; do
-    at=${endpoint%:*}
-    for wanted in "${needed[@]}"; do
-      if ports_overlap "$wanted" "${at/#\*/0.0.0.0} $protocol ${endpoint##*:} ${endpoint##*:}"; then
-        die "$failed" "another program listens on port $REPLY, which $service needs"
-      fi
-    done
-  done < <(ss --no-header --listening --numeric --tcp --udp)
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/inputs.sh ===============================================================================================
-add_runtime_file service/inputs.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/inputs/inputs.sh ========================================================================================
+add_runtime_file service/inputs/inputs.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The service's inputs, which are its configuration files and its secrets, and whether they have changed.
 #
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
-import common/files common/lists common/messages common/paths common/this_host host/volume_files service/changes
-import service/containers service/damage service/phase service/secrets service/settings
+import common/files common/lists common/messages common/paths common/this_host host/volume_files
+import service/container/changes service/container/containers service/container/phase service/container/settings
+import service/inputs/damage service/inputs/secrets
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
 readonly all_kinds=(config secrets env-secrets)
@@ -3419,1637 +3319,12 @@ has_previous_copies() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/isolation.sh ============================================================================================
-add_runtime_file service/isolation.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The service's part in the isolation of containers: the MAC addresses by which the firewall knows its containers, and
-# its rules. See host/isolation.sh.
-import common/files common/messages docker/client docker/containers docker/networks host/firewall host/isolation
-import host/ownership service/changes service/definition service/settings
-
-# --- Containers ---
-
-# identity_flags ARRAY_NAME own|surge|temporary [NUMBER]: appends the flags that give a container a MAC address of the
-# service on each of its networks. Containers that can run at the same time need different ones. NUMBER is the result of
-# next_surge_number.
-identity_flags() {
-  local -n identified=$1
-  local number mac i flag option aliases=''
-  [[ -n $is_isolated ]] || return 0
-  case $2 in
-    own) number=0 ;;
-    surge) number=$3 ;;
-    temporary) number=$((RANDOM + 3)) ;;
-  esac
-  mac_prefix_of "$service"
-  printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
-  for flag in "${flags[@]}"; do
-    if [[ $2 == own && $flag == --network-alias=* ]]; then
-      aliases+=,alias=${flag#*=}
-    fi
-  done
-
-  for i in "${!networks[@]}"; do
-    option=mac-address=$mac
-    if [[ ${networks[i]} == external:* ]]; then
-      option='' # such a network may span the hosts, which would all use this address
-    fi
-    if ((i == 0)); then
-      identified+=(${option:+"--$option"})
-    else # `docker network connect` cannot set the address
-      identified+=("--network=name=${joined_networks[i]}${option:+,$option}$aliases")
-    fi
-  done
-}
-
-# Exits if another service on this host has the same MAC addresses. The compiler cannot know one of another deployment,
-# or one that has left the source.
-require_own_identity() {
-  local file jump
-  [[ -n $is_isolated ]] || return 0
-  mac_prefix_of "$service"
-  jump="-s $REPLY:00:00/$service_mask -j "
-  while IFS= read -r file; do
-    file=${file##*/}
-    [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
-      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
-        "give the same MAC address; rename $service. Nothing was changed"
-  done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
-}
-
-# Exits if the firewall could not identify a new container by those flags.
-require_identity_support() {
-  require_own_identity
-  if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
-    die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
-      "$REPLY; nothing was changed"
-  fi
-}
-
-# helper_flags ARRAY_NAME: appends the flags for a temporary container that does not get those of the service.
-helper_flags() {
-  local -n helper=$1
-  identity_flags "$1" temporary
-  helper+=(${is_isolated:+--cap-drop=NET_RAW})
-}
-
-# has_identity ID: tests whether an inspected container is still on all networks where it needs its MAC address.
-has_identity() {
-  local network
-  [[ -n $is_isolated ]] || return 0
-  for network in "${joined_networks[@]}"; do
-    is_on_network "$1" "$network" || return 1
-  done
-}
-
-# announce_container ID: makes a container that has just started send its MAC addresses to its neighbors, which may know
-# its IP addresses under others. Docker does that only since version 28; before, it derived the one from the other.
-announce_container() {
-  local id=$1 rules=$firewall_directory/$first_name.$service.access.rules
-  [[ -z $job && (-e $rules || -e $rules.old) ]] || return 0
-  if reinspect_container "$id" && [[ -n ${container[$id.ip]-} && ${container[$id.pid]} != 0 ]]; then
-    # shellcheck disable=SC2016 # the inner shell expands these
-    nsenter --target "${container[$id.pid]}" --net sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify
-      ip -brief link show type veth | while read -r name _ mac _; do
-        ip link set dev "${name%@*}" address "$mac"
-      done' 2>/dev/null || true # it may have exited
-  fi
-  forget_details "$id"
-}
-
-# --- Rules ---
-
-# Returns in REPLY the rules for the connections that the service may open.
-find_service_access() {
-  REPLY=''
-  [[ -n $is_isolated ]] || return 0
-  REPLY=$(load_isolation && print_access_rules "$service")
-}
-
-# Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
-prepare_access() {
-  local name=$first_name.$service.access rules
-  require_identity_support
-  if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
-    exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
-  fi
-  find_service_access || return
-  rules=$REPLY
-  if [[ -n $rules || -e $firewall_directory/$name.rules ]]; then
-    with_network_lock set_rules "$name" "$rules"
-  fi
-}
-
-# stale_access_files ARRAY_NAME: fills an array with the existing rules that only a previous container needs.
-stale_access_files() {
-  local -n stale=$1
-  local prefix=$firewall_directory/$first_name.$service
-  stale=()
-  if [[ -e $prefix.access.rules.old ]]; then
-    stale+=("$prefix.access.rules.old")
-  fi
-  if [[ -e $prefix.exempt.rules && (-n $is_isolated || ${#networks[@]} == 0) ]]; then
-    stale+=("$prefix.exempt.rules")
-  fi
-}
-
-# Unloads those rules, once that container cannot start again. They stay if this script is older than a move, because
-# they then open the new address.
-commit_access() {
-  local -a files
-  ((${#moved_names[@]} == 0)) || return 0
-  stale_access_files files
-  if ((${#files[@]} > 0)); then
-    with_network_lock drop_rules "${files[@]}"
-  fi
-}
-
-# Tests whether the service's rules on this host are the desired ones, and no others.
-has_current_access() {
-  local -a files
-  stale_access_files files
-  ((${#files[@]} == 0)) || return 1
-  find_service_access && has_contents "$firewall_directory/$first_name.$service.access.rules" "$REPLY"
-}
-
-# Adds to `changes` whether they differ.
-find_access_drift() { has_current_access || add_change "isolation: rules missing or changed -> loaded"; }
-END_OF_RUNTIME_FILE
-
-# ==== service/limits.sh ===============================================================================================
-add_runtime_file service/limits.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The settings that `docker update` changes without a restart: the limits of memory and CPUs, and the restart policy.
-# docker/flags.tsv lists them.
-#
-# The label of a container cannot change, so it has the values from its creation. Once a script has applied others, they
-# are in state/SERVICE.updated, as one line "ID --NAME=VALUE" for each container and flag.
-import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
-import service/changes service/definition service/settings
-
-undo_flags=() # the earlier values that restore_settings applies
-
-# applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
-# container's present value may differ, after a manual change or during a replacement.
-applied_setting() {
-  local id=$1 name=$2 file=${path_of[updated_limits]/<service>/$service} value=$'([^\n]*)'
-  REPLY=''
-  if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
-    REPLY=${BASH_REMATCH[1]}
-  elif [[ ${container[$id.label.org.herdc.definition]-} =~ $'\n'"--$name="$value ]]; then
-    REPLY=${BASH_REMATCH[1]}
-  fi
-}
-
-# setting_differs ID NAME: tests whether an inspected container has another value than the script.
-setting_differs() {
-  local id=$1 name=$2
-  to_inspected_unit "$name" "${flag_value[$name]-}"
-  [[ ${container[$id.$name]} != "$REPLY" ]] || return 1
-
-  # On a kernel without swap accounting, Docker drops the limit, and no update can restore it.
-  if [[ $name == memory-swap && ${container[$id.$name]} == -1 ]]; then
-    docker_setting SwapLimit 2>/dev/null && [[ $REPLY == true ]]
-  fi
-}
-
-# find_limit_changes ID: adds each difference to `changes`.
-find_limit_changes() {
-  local id=$1 name
-  for name in "${updatable_flags[@]}"; do
-    if setting_differs "$id" "$name" && ! follows_memory "$id" "$name"; then
-      from_inspected_unit "$name" "${container[$id.$name]}"
-      add_change "$name: $REPLY -> ${flag_value[$name]:-none}"
-    fi
-  done
-}
-
-# follows_memory ID NAME: tests whether a flag only repeats the memory limit, both in the container and in the script.
-follows_memory() {
-  local id=$1 name=$2
-  [[ $name == memory-swap && ${container[$id.$name]} == "${container[$id.memory]}" ]] &&
-    [[ ${flag_value[$name]-} == "${flag_value[memory]-}" ]]
-}
-
-# can_update_in_place ID: tests whether `docker update` can apply all differences.
-can_update_in_place() {
-  local id=$1 name
-  for name in "${updatable_flags[@]}"; do
-    setting_differs "$id" "$name" || continue
-    [[ -n ${flag_value[$name]-} ]] || return 1 # it cannot remove a limit
-    if [[ ${flag_kind[$name]} == raise ]] && is_lowered "$id" "$name"; then
-      return 1
-    fi
-  done
-}
-
-# is_lowered ID NAME: tests whether the source has lowered or added a limit. Undoing a manual change does not count.
-is_lowered() {
-  local id=$1 name=$2
-  local present=${container[$id.$name]}
-  applied_setting "$id" "$name"
-  [[ $REPLY != "${flag_value[$name]}" ]] || return 1
-  to_inspected_unit "$name" "${flag_value[$name]}"
-  ((present <= 0 || REPLY < present))
-}
-
-# update_in_place ID: gives the service's container the values of the script, or exits.
-update_in_place() {
-  local name
-  local -a words=()
-  for name in "${updatable_flags[@]}"; do
-    words+=(${flag_value[$name]:+"--$name=${flag_value[$name]}"})
-    applied_setting "$1" "$name"
-    if [[ ${flag_kind[$name]} == update && -n $REPLY && $REPLY != "${flag_value[$name]-}" ]]; then
-      undo_flags+=("--$name=$REPLY")
-    fi
-  done
-  # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
-  record_applied_settings "$1" || die "$failed" "cannot write to ${path_of[state]%/*}; the container was not changed"
-  change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
-}
-
-# restore_settings ID: undoes update_in_place. A raised limit stays, because lowering it could kill the process.
-restore_settings() {
-  ((${#undo_flags[@]} > 0)) || return 0
-  log_error "restoring ${undo_flags[*]}"
-  change_container update "${undo_flags[@]}" "$service" && record_applied_settings "$1" "${undo_flags[@]}"
-}
-
-# record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
-record_applied_settings() {
-  local id=$1 file=${path_of[updated_limits]/<service>/$service} name value other flag differs=''
-  local -a lines=()
-  local -A given=()
-  for flag in "${@:2}"; do
-    given[${flag%%=*}]=${flag#*=}
-  done
-  for name in "${updatable_flags[@]}"; do
-    value=${given["--$name"]-${flag_value[$name]-}}
-    lines+=("$id --$name=$value")
-    applied_setting "$id" "$name"
-    if [[ $REPLY != "$value" ]]; then
-      differs=yes
-    fi
-  done
-  [[ -n $differs ]] || return 0
-
-  while read -r other flag; do
-    if [[ $other != "$id" ]] && is_listed "$other" "${container_ids[@]}"; then # a rollback may need it
-      lines+=("$other $flag")
-    fi
-  done < <(print_files "$file")
-  join_with $'\n' "${lines[@]}"
-  make_state_directory state && write_durably "$file" 0600 "$REPLY"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/lock.sh =================================================================================================
-add_runtime_file service/lock.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The lock that serializes the runs which change one service on this host.
-import common/messages common/paths host/ownership service/options service/settings
-
-service_lock='' # its file descriptor
-
-# Takes the lock until the script exits.
-lock_service() {
-  lock_file_of "$service"
-  local file=$REPLY
-  make_directory "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
-  exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
-  show_activity "waiting for another run of the script of $service"
-  flock --wait "${options[wait]}" "$service_lock" ||
-    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
-      "nothing was changed"
-  end_activity
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/main.sh =================================================================================================
-add_runtime_file service/main.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host docker/flush
-import service/begin service/definition service/exec service/gate service/image service/incoming
-import service/options service/print service/removal service/settings service/status service/stop service/surge
-import service/up
-
-service_usage() {
-  cat <<END
-Usage: $script_name [--dry-run | --status | --print | --pull | --stop | --leave | --break-lock] [OPTION...]
-       $script_name --exec [--rm] [--tty] [-- COMMAND...]
-
-Create or update the container of service $service on this host. The script is idempotent.
-Hosts: ${hosts[*]}
-
-If the service sets rolling_update.gate, that program, the rolling-update gate, must approve each replacement of the
-container. It keeps too many members of an ensemble from stopping at once.
-
-Options:
-  --dry-run       Show what would be done
-  --status        Print the status of the container, and run its checks
-  --print         Print the \`docker run\` command for this host, without the values of secrets
-  --json          Print a report as JSON, and the log on the standard error
-  --checks        With --status --json, run the checks too
-  --pull          Only fetch the images that the service needs
-  --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
-  --stop          Stop the container, and keep it stopped, also after a reboot
-  --start         Start it again after --stop
-  --skip-test     When the data moves, do not test the service before clients can reach it
-  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
-  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
-  --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
-  --discard-changes=CONTAINER
-                  Adopt that container even if it has changed files outside its mounts
-  --drop-mount=PATH
-                  Adopt that container although the service does not have its writable mount at PATH
-  --leave         Remove the container from a host that was removed from the service; data is kept
-  --skip-gate=$service
-                  Bypass the rolling-update gate, for example when the other members are permanently lost
-  --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
-  --init-volume=[HOST:]VOLUME
-                  Accept that VOLUME has lost its data on this host; deletes nothing
-  --allow-data-change=VOLUME
-                  Replace the container even if the new one does not have the data that is in VOLUME now, or
-                  take VOLUME over from another service of this deployment
-  --allow-init-change
-                  Accept a new value of a variable that the image reads only when it initializes its data, or
-                  another major version or base system of a database
-  --help          Show this help and exit
-
-Environment:
-  HERD_HOST       Name of this host (default: the short host name)
-  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
-
-Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
-for the rolling-update gate.
-END
-}
-
-service_main() {
-  parse_options "$@"
-  if [[ ${options[mode]} == help ]]; then
-    service_usage
-    return 0
-  fi
-  reject_further_args
-  load_project
-
-  if [[ ${options[mode]} == print ]]; then
-    print_command
-  elif is_former_host; then
-    former_host_main
-  else
-    run_service_command
-  fi
-}
-
-run_service_command() {
-  local mode=${options[mode]}
-  if [[ $mode =~ ^(up|plan|pull|receive|test)$ ]]; then
-    require_pins "$service" || exit "$failed"
-  fi
-  identify_service
-  find_roll_digest
-
-  case $mode in
-    pull | break_lock) load_definition ;;
-    up | plan | status | describe | surge | receive | test) load_desired_state ;;
-  esac
-  case $mode in
-    up) up ;;
-    plan) plan_service ;;
-    status) show_status ;;
-    describe) describe_service ;;
-    pull) pull_images ;;
-    surge) start_surge ;;
-    end_surge) end_surge ;;
-    execute) execute ;;
-    receive) receive_volume_here ;;
-    test) test_service ;;
-    stop) keep_stopped ;;
-    break_lock) break_rolling_lock ;;
-    leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
-  esac
-  case $mode in
-    receive | stop | break_lock) flush_host ;;
-  esac
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/markers.sh ==============================================================================================
-add_runtime_file service/markers.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Checking and writing the markers of the service's directories, which host/markers.sh describes.
-import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
-import common/paths service/options service/settings
-
-# is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
-is_known_volume() {
-  local -a known
-  [[ -r ${path_of[known_volumes]/<service>/$service} ]] || return 1
-  mapfile -t known <"${path_of[known_volumes]/<service>/$service}"
-  is_listed "$1" "${known[@]}"
-}
-
-# remember_volume STORAGE
-remember_volume() {
-  if ! is_known_volume "$1"; then
-    mkdir -p -- "${path_of[known_volumes]%/*}"
-    printf '%s\n' "$1" >>"${path_of[known_volumes]/<service>/$service}"
-  fi
-}
-
-# find_other_writer PATH WRITERS: returns the service that a directory is marked for in REPLY. Fails if there is none,
-# or if it is in the comma-separated list WRITERS.
-find_other_writer() {
-  local path=$1 writers=$2
-  local -a markers
-  find_markers "$path" markers && read_marker "${markers[0]}" || return 1
-  read -r _ REPLY _ <<<"$REPLY"
-  [[ ,$writers, != *",$REPLY,"* ]]
-}
-
-# require_valid_marker PATH WRITERS VOLUME: exits unless a directory is new, or is marked for one of the WRITERS. VOLUME
-# is its name in the source, or `-`.
-require_valid_marker() {
-  local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
-  local start_empty="to start $service with an empty volume"
-  local -a markers
-  if ! find_markers "$path" markers; then
-    is_known_volume "$path" && ! may_be_empty "$path" || return 0
-    markers_of "$path" markers
-    die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
-      "not mounted or is a different one; nothing was changed. Mount it, or use $(init_option "$path") $start_empty"
-  elif ! read_marker "${markers[0]}"; then
-    die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
-      "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
-      "and write \`$deployment $service $host\` to the file"
-  fi
-
-  # Any earlier name of the deployment or the host counts, because a take-over does not touch the markers.
-  read -r marked_deployment marked_service marked_host <<<"$REPLY"
-  if [[ " ${owner_history[*]}" == *" $marked_deployment $marked_host "* ]]; then
-    is_ours=yes
-  fi
-  if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
-    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
-      "$marked_deployment; nothing was changed. To hand it over to $service, use $(quoted "--allow-data-change=$name")"
-  elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
-    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
-      "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
-      "or remove ${markers[*]} if the data is meant for $service on $host"
-  elif [[ ! -d $path ]] && ! may_be_empty "$path"; then
-    die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
-      "Restore it, or use $(init_option "$path") $start_empty"
-  fi
-}
-
-# write_markers PATH SERVICE GIVER: writes the markers, or updates them after a take-over. Those of a shared volume keep
-# naming the first service that used it, unless that is a GIVER.
-write_markers() {
-  local path=$1 writer=$2 giver=$3 file owner_name owner_host
-  local -a markers
-  read -r owner_name owner_host _ <<<"${owner_history[-1]}"
-  if [[ -z $giver ]] && find_markers "$path" markers && read_marker "${markers[0]}"; then
-    read -r _ writer _ <<<"$REPLY"
-  fi
-
-  mkdir -p -- "${path_of[disk_markers]}"
-  markers_of "$path" markers
-  for file in "${markers[@]}"; do
-    if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then
-      # A container must not be able to stop its own update by blocking the label.
-      write_volume_file "${file%/*}" "${file##*/}" "$owner_name $writer $owner_host" || [[ $file != "${markers[0]}" ]]
-    fi
-  done
-  remember_volume "$path"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/members.sh ==============================================================================================
-add_runtime_file service/members.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/paths common/project common/report common/this_host docker/answers
-import service/begin service/containers service/definition service/names service/settings
-
-members=() # set by the script: the membership command and its first arguments, which run in the service's container
-
-members_usage() {
-  cat <<END
-Usage: $script_name [--dry-run] [--json]
-
-Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
-
-Run this script on one current member. Changes are applied one at a time, and only while all remaining members are
-healthy. To add a host, run core/$service.sh on it first. To remove a host, run this script first, and then
-core/$service.sh --leave on that host, unless it is permanently lost.
-
-Options:
-  --dry-run  Show what would be done
-  --json     Print a report as JSON, and the log on the standard error
-  --help     Show this help and exit
-
-Environment:
-  HERD_HOST  Name of this host (default: the short host name)
-
-Exit status: 0 success, 1 failure, 2 could not run, 3 another step is required first.
-END
-}
-
-members_main() {
-  local word operation=apply
-  for word in "$@"; do
-    case $word in
-      --dry-run) operation=plan ;;
-      --json) start_reports ;;
-      --help | -h) members_usage && return ;;
-      *) die "$could_not_run" "unknown option $word; see --help" ;;
-    esac
-  done
-  load_project
-  identify_service
-  read_service_containers
-
-  if [[ $operation == apply ]]; then
-    require_running_member
-    add_member_names
-    run_members apply || return
-    log "membership is up to date"
-  elif [[ -n $report_fd ]]; then
-    describe_members
-  else
-    require_running_member
-    run_members plan || return
-    log "no further changes"
-  fi
-}
-
-require_running_member() {
-  exists "$service" ||
-    die "$could_not_run" "$service has no container on $host$(advice '; run this script on a current member' '')"
-  require_managed "$service"
-  is_running "$REPLY" ||
-    die "$could_not_run" "$service is not running on this host ($(describe_state "$REPLY"));" \
-      "$(advice 'run this script on a healthy member' "see \`herdc logs $(quoted "$service")\`")"
-}
-
-# Implements --dry-run with --json. A change that has to wait is part of the report, and no failure.
-describe_members() {
-  local id=${id_of[$service]-} status=0
-  if [[ -z $id ]] || ! is_managed "$id" || ! is_running "$id"; then
-    report_string action keep # only a running member knows the ensemble
-    print_report members "$service"
-    return 0
-  fi
-  run_members plan || status=$?
-  ((status == waiting)) || return "$status"
-}
-
-# Lets this member resolve the declared members, even if its own script has not run yet.
-add_member_names() {
-  local member
-  local -a entries=()
-  name_networks
-  [[ ${#joined_networks[@]} != 0 && -f ${path_of[names]/<service>/$service} ]] || return 0
-  for member in "${hosts[@]}"; do
-    entries+=("$member:$(address_of "$member")")
-  done
-  write_names_file keep "${entries[@]}"
-}
-
-# run_members apply|plan: runs the membership command, and returns its status. The command prints "add HOST ..." or
-# "remove HOST ..." for each change, and ends with the reason if it exits with status 3.
-run_members() {
-  local output line verb name last_line='' seconds=60 status=0
-  local -a lines=() joining=() leaving=()
-  if [[ $1 == apply ]]; then
-    seconds=3600 # a new member receives all data
-  fi
-  output=$(container_message "$seconds" exec "$service" "${members[@]}" "$1") || status=$?
-  while IFS= read -r line; do
-    [[ -n $line ]] || continue
-    log "$line"
-    last_line=$line
-    read -r verb name _ <<<"$line"
-    [[ $name =~ ^[A-Za-z0-9][A-Za-z0-9_.-]*$ ]] || continue
-    case $verb in
-      add) joining+=("$name") ;;
-      remove) leaving+=("$name") ;;
-      *) continue ;;
-    esac
-    lines+=("$line")
-  done <<<"$output"
-  ((status == 0 || status == waiting)) || return "$status"
-
-  if ((status == waiting)); then
-    report_string waiting "${last_line:-${members[0]} exited with status $status}"
-  fi
-  if ((${#lines[@]} > 0)); then
-    report_string action update
-    report_needs_planner 'its members change'
-  else
-    report_string action keep
-  fi
-  report_list changes "${lines[@]}"
-  report_list joining "${joining[@]}"
-  report_list leaving "${leaving[@]}"
-  print_report members "$service"
-  return "$status"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/mounts.sh ===============================================================================================
-add_runtime_file service/mounts.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The check `mount`: whether a running container has the directories that are at the paths of its volumes now.
-#
-# A container keeps the directory that it was started with, even if the host mounts or unmounts a disk there later.
-# Only the kernel is asked, so the image needs no program. Source: proc_pid_mountinfo(5).
-import common/lists common/outcomes common/paths docker/containers docker/volumes host/space
-import service/settings service/volumes
-
-readonly max_mounts=1000
-
-declare -gA mount_options=() # of the container's mounts and their file systems, by their paths below /proc/PID/root
-declare -gA file_id=()       # DEVICE:INODE, by path
-
-# check_mounts ID: checks each volume of an inspected, running container.
-check_mounts() {
-  local id=$1 process=$system_root/proc/${container[$1.pid]} number
-  local -A sources=()
-  for number in ${container[$id.all_mounts]}; do
-    if is_checked_mount "$id" "$number"; then
-      sources[$number]=${container[$id.mount.$number.source]}
-    fi
-  done
-  ((${#sources[@]} > 0)) && read_mount_options "$process" || return 0
-
-  if ! read_file_ids "${sources[@]}" "${!mount_options[@]}"; then
-    report_check "$service" mount '' "a disk of the container does not respond"
-  elif [[ -d $process/root/ ]]; then # the process may have exited in the meantime
-    for number in "${!sources[@]}"; do
-      check_mount "$id" "$number"
-    done
-  fi
-}
-
-# is_checked_mount ID NUMBER: tests for a declared directory or a local Docker volume. The directories of other drivers
-# need not be visible on the host, and a program replaces a file or a socket whenever it likes.
-is_checked_mount() {
-  local name=${container[$1.mount.$2.volume]} source=${container[$1.mount.$2.source]}
-  if [[ -n $name ]]; then
-    inspect_volumes "$name" && [[ ${docker_volume[$name.driver]} == local ]]
-  else
-    is_listed "$source" "${volume_storage[@]}" && [[ -d $source || ! -e $source ]]
-  fi
-}
-
-# read_mount_options PROCESS: sets `mount_options` from a directory of /proc. Fails if this user may not look into the
-# process, or if that has changed its root directory and therefore lists only some of its mounts.
-read_mount_options() {
-  local process=$1 target options rest
-  mount_options=()
-  [[ -d $process/root/ ]] || return 1
-  while read -r _ _ _ _ target options rest; do
-    printf -v target %b "${target//\\/\\0}" # a space is \040
-    mount_options["$process/root$target"]=,$options,${rest##* },
-  done < <(head -n "$max_mounts" -- "$process/mountinfo" 2>/dev/null)
-  [[ -n ${mount_options["$process/root/"]-} ]]
-}
-
-# read_file_ids PATH...: sets `file_id` for the paths that exist. Fails if a file system does not respond.
-read_file_ids() {
-  local entry status=0
-  file_id=()
-  while IFS= read -r -d '' entry; do
-    file_id[${entry#* }]=${entry%% *}
-  done < <(timeout --kill-after=1 "$disk_seconds" stat --dereference --printf='%d:%i %n\0' -- "$@" 2>/dev/null)
-  wait "$!" || status=$?
-  ((status <= 1))
-}
-
-# check_mount ID NUMBER: Docker resolves the links in the target, so any mount of the right directory counts.
-check_mount() {
-  local id=$1 number=$2 path message='' is_found='' is_writable=''
-  local source=${container[$1.mount.$2.source]} target=${container[$1.mount.$2.target]}
-  for path in "${!mount_options[@]}"; do
-    [[ ${file_id[$path]-} == "${file_id[$source]-missing}" ]] || continue
-    is_found=yes
-    if [[ ! ${mount_options[$path]} =~ ,(ro|emergency_ro), ]]; then # ext4 sets the latter after an error
-      is_writable=yes
-    fi
-  done
-
-  if [[ -z $is_found ]]; then
-    message="$target in the container is not $source on the host: a disk was mounted or unmounted, or the directory"
-    message+=" was replaced, after the container started; find out which one has the data before you restart $service"
-  elif [[ -z $is_writable && "${container[$id.mounts]} " == *" $number "* ]]; then
-    message="the disk of $source is read-only; look for its errors in the kernel's log"
-  fi
-  report_check "$service" mount "$source" "$message"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/names.sh ================================================================================================
-add_runtime_file service/names.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The host names that the service's container resolves.
-#
-# Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
-# mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
-import common/files common/lists common/messages common/paths docker/networks host/names
-import service/changes service/definition service/settings
-
-# names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
-# networking gets from its host. A name without an address gets no line.
-names_text() {
-  local entry at text='# Written by herdc.'
-  if ((${#joined_networks[@]} > 0)); then
-    text+=$'\n127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback'
-  fi
-  for entry in "$@"; do
-    at=${entry#*:}
-    [[ -n $at ]] || continue
-    if [[ $at == host-gateway ]]; then
-      at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
-    fi
-    text+=$'\n'"$at ${entry%%:*}"
-  done
-  REPLY=$text
-}
-
-# write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
-# stay, for a container that may be rolled back. The old address of a linked service never stays: it would hide the
-# container of a service that has moved to this host.
-write_names() {
-  if [[ -n $has_names_file ]]; then
-    write_names_file "$1" "${host_entries[@]}" "${linked_services[@]/%/:}"
-  fi
-}
-
-# write_names_file keep|replace NAME:[ADDRESS]...
-write_names_file() {
-  local others=$1 file=${path_of[names]/<service>/$service} text line
-  shift
-  names_text "$@"
-  text=$REPLY
-  if [[ $others == keep && -f $file ]]; then
-    own_names "$file"
-    while IFS= read -r line; do
-      if [[ $'\n'$text$'\n' != *$'\n'"$line"$'\n'* ]] && ! is_listed "${line#* }" "${@%%:*}"; then
-        text+=$'\n'$line
-      fi
-    done <<<"$REPLY"
-  fi
-  if ((${#joined_networks[@]} == 0)); then
-    text=$(with_host_names "$text")
-  fi
-
-  if ! has_contents "$file" "$text" || ! is_names_copy_intact "$service"; then
-    set_names "$service" "$text" || die "$failed" "cannot write $file"
-  fi
-}
-
-# Tests whether a container has changed its /etc/hosts.
-has_added_names() {
-  [[ -n $has_names_file && -f ${path_of[names]/<service>/$service} ]] && ! is_names_copy_unchanged "$service"
-}
-
-# Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
-reset_names_copy() {
-  if has_added_names; then
-    write_names_copy "$service" "$(<"${path_of[names]/<service>/$service}")" ||
-      log_error "cannot write to ${path_of[mounted_names]%/*}"
-  fi
-}
-
-# Adds the differences from the desired names to `changes`, as "/etc/hosts: -OLD LINE, +NEW LINE".
-find_names_drift() {
-  local present='' desired
-  [[ -n $has_names_file ]] || return 0
-  if [[ -f ${path_of[names]/<service>/$service} ]]; then
-    own_names "${path_of[names]/<service>/$service}"
-    present=$REPLY
-    if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
-      ! is_names_copy_intact "$service"; then
-      add_change "/etc/hosts: a line is missing or changed, or over $max_added_names_bytes bytes are added -> reset"
-    fi
-  fi
-  names_text "${host_entries[@]}"
-  desired=$REPLY
-  [[ $present != "$desired" ]] || return 0
-
-  add_change "/etc/hosts: $(comm -3 <(sort <<<"$present") <(sort <<<"$desired") |
-    sed '/^$/d; s/^\t/+/; t; s/^/-/' | paste -sd , - | sed 's/,/, /g')"
-}
-
-# print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
-print_name_flags() {
-  [[ -f ${path_of[names]/<service>/$1} ]] || return 0
-  own_names "${path_of[names]/<service>/$1}"
-  awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/network.sh ==============================================================================================
-add_runtime_file service/network.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The networks and the firewall rules of the service.
-#
-# On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
-# container's definition, so they change without a restart.
-import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks
-import host/firewall host/isolation host/networks host/ownership
-import service/changes service/definition service/isolation service/settings
-
-is_network_prepared=''
-
-# rules_file_of NAME: returns in REPLY the file with the rules of a service, or of its surge container.
-rules_file_of() { REPLY=$firewall_directory/$first_name.$1.rules; }
-
-# restrict ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT CLIENT...: prints the firewall rules for a port of the container.
-# The script's `restrictions` calls this. A CLIENT is a CIDR block or `cluster`.
-restrict() {
-  local at=${1#0.0.0.0} protocol=$2 port=$3 listen=$4 forwarded="4 -A HERD-FORWARD -p $2 -m conntrack"
-  local -a clients=("${@:5}")
-  if is_listed cluster "${clients[@]}"; then
-    find_cluster_blocks # so that the rules also work on a host whose /etc/hosts lacks the cluster
-    clients+=("${cluster_blocks[@]/#/cluster:}")
-  fi
-  if [[ ${flag_value[network]-} == host ]]; then
-    restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${clients[@]}"
-    return
-  fi
-
-  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${clients[@]}"
-  # Docker has already rewritten the destination, so only conntrack knows the published port.
-  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${clients[@]}"
-  # Docker also accepts packets that a neighbor routes directly to the container's address.
-  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
-}
-
-# admit_own_containers FLAG...: prints the rules that let containers reach a container with these flags at the address
-# of their host. Docker forwards a published port past the chain INPUT, except from the networks of that container.
-admit_own_containers() {
-  local port flag at network
-  for port in "${host_network_ports[@]/-/:}"; do
-    admit_containers "herd-$first_name" "-p ${port#*/} --dport ${port%/*}"
-  done
-  for flag in "$@"; do
-    [[ $flag =~ ^--publish=([0-9.]*):([0-9-]+):[0-9-]+/([a-z]+)$ ]] || continue
-    at=${BASH_REMATCH[1]#0.0.0.0} port="-p ${BASH_REMATCH[3]} --dport ${BASH_REMATCH[2]/-/:}"
-    for network in "${joined_networks[@]}"; do
-      if [[ $network == "herd-$first_name" || $network == "herd-${first_name}_own_"* ]]; then
-        admit_containers "$network" "${at:+-d $at }$port"
-      fi
-    done
-  done
-}
-
-print_service_rules() {
-  if has_restrictions; then
-    restrictions
-  fi
-  admit_own_containers "${flags[@]}"
-}
-
-# Returns the service's rules in REPLY. One with only private ports has none, and needs no subshell.
-find_service_rules() {
-  REPLY=''
-  if has_restrictions || [[ ${#host_network_ports[@]} != 0 || " ${flags[*]}" == *' --publish='* ]]; then
-    REPLY=$(print_service_rules)
-  fi
-}
-
-# --- Before and after a start ---
-
-require_external_networks() {
-  local entry
-  for entry in "${networks[@]}"; do
-    if [[ $entry == external:* ]] && ! network_id_of "${entry#*:}"; then
-      die "$could_not_run" "the external network ${entry#*:} does not exist on this host; nothing was changed." \
-        "Create it, or remove \`external\` from its declaration"
-    fi
-  done
-}
-
-# Creates the networks and loads the firewall rules, before any container of the service starts.
-prepare_network() {
-  local i rules
-  [[ -z $is_network_prepared ]] || return 0
-  require_external_networks
-  for i in "${!networks[@]}"; do
-    if [[ ${networks[i]} == external:* ]] || is_network_ready "${joined_networks[i]}"; then
-      continue
-    fi
-    with_network_lock create_network "${joined_networks[i]}" ||
-      die "$could_not_run" "failed to set up network ${joined_networks[i]}"
-  done
-
-  find_service_rules
-  rules=$REPLY
-  rules_file_of "$service"
-  if [[ -n $rules || -e $REPLY ]]; then
-    with_network_lock set_rules "$first_name.$service" "$rules" ||
-      die "$could_not_run" "failed to load the firewall rules; the container was not changed"
-  fi
-  prepare_access || die "$could_not_run" "failed to load the firewall rules; the container was not changed"
-  is_network_prepared=yes
-}
-
-# Unloads the previous rules, once the container that they protected cannot start again.
-commit_network() {
-  rules_file_of "$service"
-  if [[ -e $REPLY.old ]]; then
-    with_network_lock drop_rules "$REPLY.old" || die "$failed" "failed to unload the previous firewall rules"
-  fi
-  commit_access || die "$failed" "failed to unload the previous firewall rules"
-}
-
-# drop_rules_of NAME: unloads the rules of a service or a surge container that has been removed.
-drop_rules_of() {
-  local file
-  local -a files=("$firewall_directory/$first_name.$1"{,.access,.exempt}.rules{,.old})
-  for file in "${files[@]}"; do
-    if [[ -e $file ]]; then
-      with_network_lock drop_rules "${files[@]}"
-      return "$?"
-    fi
-  done
-}
-
-# alias_flags ARRAY_NAME FLAG...: fills an array with the flags of `docker network connect` for the aliases among FLAGs.
-alias_flags() {
-  local -n found_aliases=$1
-  local flag
-  found_aliases=()
-  for flag in "${@:2}"; do
-    if [[ $flag == --network-alias=* ]]; then
-      found_aliases+=("--alias=${flag#*=}")
-    fi
-  done
-}
-
-# connect_further_networks NAME FLAG...: connects a container that was created with the FLAGs to all networks but the
-# first. Before version 25, `docker create` accepts only one. An isolated container has them all from identity_flags.
-connect_further_networks() {
-  local name=$1 network
-  local -a aliases
-  [[ -z $is_isolated ]] || return 0
-  alias_flags aliases "${@:2}"
-  for network in "${joined_networks[@]:1}"; do
-    change_container network connect "${aliases[@]}" "$network" "$name" || return
-  done
-}
-
-# reconnect_networks ID: connects the service's existing container to each network that it has left or lost.
-reconnect_networks() {
-  local id=$1 network
-  local -a aliases
-  alias_flags aliases "${flags[@]}"
-  for network in "${joined_networks[@]}"; do
-    if ! is_on_network "$id" "$network"; then
-      docker network disconnect --force "$network" "$service" &>/dev/null || true
-      change_container network connect "${aliases[@]}" "$network" "$service" ||
-        die "$failed" "failed to connect $service to network $network"
-    fi
-  done
-}
-
-# --- Drift ---
-
-# find_network_drift ID: adds to `changes` each network that an inspected container lacks.
-find_network_drift() {
-  local network
-  for network in "${joined_networks[@]}"; do
-    if ! is_on_network "$1" "$network"; then
-      add_change "network $network: none -> connected"
-    fi
-  done
-}
-
-# find_client_change RULES: adds to `changes` how they change `allow_from` on this host. Fails if they do not.
-find_client_change() {
-  local present desired
-  rules_file_of "$service"
-  if [[ ! -e $REPLY.old ]] && has_contents "$REPLY" "$1"; then
-    return 1
-  fi
-  present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
-  desired=$(describe_rules "$1")
-  [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"
-}
-
-# Adds to `changes` the differences between the desired firewall rules and those on this host.
-find_firewall_drift() {
-  local rules
-  find_service_rules
-  rules=$REPLY
-  rules_file_of "$service"
-  if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
-    find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
-  fi
-  find_access_drift
-}
-
-# has_loaded_rules RULES: tests whether the service's rules and that of the cluster's network are in effect.
-has_loaded_rules() {
-  local network=herd-$first_name
-  if is_listed default "${networks[@]}" && network_id_of "$network"; then
-    network_rules "$network"
-    has_contents "$firewall_directory/$first_name.rules" "$REPLY" && firewall_is_active
-  elif [[ -n $1 ]]; then
-    firewall_is_active
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/options.sh ==============================================================================================
-add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The options that the scripts of services, jobs and groups share. main.sh has their help text.
-#
-# These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
-#
-#   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
-#   --keep-surge         Promote that container if possible, and otherwise do not remove it after the update.
-#   --end-surge          Only remove that container; with --kill, without an orderly stop.
-#   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
-#   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
-#   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
-#   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
-#   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
-#   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
-#   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
-#   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
-#   --test               Start the service as SERVICE.surge, where no client can reach it.
-#   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
-#   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
-#   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
-#   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
-#   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
-import common/lists common/messages common/report common/this_host
-
-declare -gA options=(
-  # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
-  # break_lock, receive and test.
-  [mode]=up
-  [wait]=60 # in seconds
-  [gate_wait]=''
-  [restart]='' # the ID of a requested restart
-  [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
-  [trial]=''   # start, brief or judge
-  [receive]='' # the path in the container
-  [last_success]=''
-  [moving]=''
-  [claim]=''
-  [skip_test]=''
-  [start]=''
-  [kill]=''
-  [checks]=''
-  [require_peers]=''
-  [keep_surge]=''
-  [allow_init_change]=''
-  [rm]=''
-  [tty]=''
-)
-allowed_volumes=()      # from --allow-data-change
-empty_volumes=()        # from --init-volume
-skipped_gates=()        # from --skip-gate
-left_storage=()         # from --abandon
-restored_storage=()     # from --restoring
-hidden_storage=()       # from --hide
-dropped_mounts=()       # from --drop-mount
-discarded_containers=() # from --discard-changes
-further_args=()         # the words after `--`
-mode_option=''          # the option that has selected the mode
-
-declare -gA storage_names=() # the name of each volume in the source, by its directory or Docker volume
-
-# parse_options WORD...: sets the variables above, or exits.
-parse_options() {
-  local is_dry_run=''
-  while (($# > 0)); do
-    case $1 in
-      --help | -h)
-        options[mode]=help
-        return 0
-        ;;
-      --)
-        further_args=("${@:2}")
-        break
-        ;;
-      --wait)
-        parse_seconds wait --wait "${2-}"
-        shift
-        ;;
-      --dry-run) is_dry_run=yes ;;
-      *) parse_option "$1" ;;
-    esac
-    shift
-  done
-
-  if [[ -n $is_dry_run && ! ${options[mode]} =~ ^(status|print)$ ]]; then
-    options[mode]=plan
-  fi
-  # With --json, --dry-run and --status print the same report. Only the first one may compare newly delivered secrets.
-  if [[ -n $report_fd && ${options[mode]} == status ]]; then
-    unset HERD_SECRETS
-  fi
-  if [[ -n $report_fd && ${options[mode]} =~ ^(plan|status)$ ]]; then
-    options[mode]=describe
-  fi
-}
-
-# parse_option WORD: handles an option that consists of one word.
-parse_option() {
-  local value=${1#*=}
-  case $1 in
-    --status | --print | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
-    --end-surge) select_mode end_surge "$1" ;;
-    --exec) select_mode execute "$1" ;;
-    --break-lock) select_mode break_lock "$1" ;;
-    --json) start_reports ;;
-    --wait=*) parse_seconds wait --wait "$value" ;;
-    --gate-wait=*) parse_seconds gate_wait --gate-wait "$value" ;;
-    --restart) options[restart]=$(date +%s%N) ;;
-    --restart=?*) options[restart]=$value ;;
-    --adopt) options[adopt]=yes ;;
-    --adopt=any) options[adopt]=any ;;
-    --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
-    --receive=/*)
-      select_mode receive "$1"
-      options[receive]=$value
-      ;;
-    --skip-test) options[skip_test]=yes ;;
-    --moving) options[moving]=yes ;;
-    --claim) options[claim]=yes ;;
-    --abandon=?*) left_storage+=("$value") ;;
-    --restoring=?*) restored_storage+=("$value") ;;
-    --hide=/*) hidden_storage+=("$value") ;;
-    --last-success=*) options[last_success]=$value ;;
-    --start) options[start]=yes ;;
-    --checks) options[checks]=yes ;;
-    --kill) options[kill]=yes ;;
-    --require-peers) options[require_peers]=yes ;;
-    --keep-surge) options[keep_surge]=yes ;;
-    --init-volume=?*) empty_volumes+=("$value") ;;
-    --skip-gate=?*) skipped_gates+=("$value") ;;
-    --skip-route-check=?*) ;; # deploy/scripts.sh runs that check
-    --init-volume | --skip-gate) die "$could_not_run" "$1 requires a name, as in $1=NAME" ;;
-    --allow-init-change) options[allow_init_change]=yes ;;
-    --rm) options[rm]=yes ;;
-    --tty) options[tty]=yes ;;
-    --allow-data-change=?*) allowed_volumes+=("$value") ;;
-    --drop-mount=?*) dropped_mounts+=("$value") ;;
-    --discard-changes=?*) discarded_containers+=("$value") ;;
-    *) die "$could_not_run" "unknown option $1; see --help" ;;
-  esac
-}
-
-# select_mode MODE OPTION: exits if another option has already selected a mode.
-select_mode() {
-  [[ ${mode_option:-$2} == "$2" ]] || die "$could_not_run" "$mode_option and $2 are mutually exclusive"
-  options[mode]=$1
-  mode_option=$2
-}
-
-# parse_seconds KEY OPTION VALUE: sets an element of `options`.
-parse_seconds() {
-  local key=$1 option=$2 value=$3
-  [[ $value =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "$option requires a number of seconds, got $value"
-  options[$key]=$((10#$value))
-}
-
-# name_storage STORAGE VOLUME: lets --init-volume refer to a directory or a Docker volume by its name in the source.
-name_storage() {
-  if [[ -n $1 && $2 != - ]]; then
-    storage_names[$1]=$2
-  fi
-}
-
-# init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
-init_option() { quoted "--init-volume=$host:${storage_names[$1]-$1}"; }
-
-# is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
-is_given_up() {
-  local -a names=("${empty_volumes[@]#"$host:"}")
-  is_listed "$1" "${names[@]}" || is_listed "${storage_names[$1]-$1}" "${names[@]}"
-}
-
-# may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
-may_be_empty() {
-  if ! is_given_up "$1"; then
-    is_listed "$1" "${restored_storage[@]}"
-  fi
-}
-
-# is_gate_skipped SERVICE
-is_gate_skipped() { is_listed "$1" "${skipped_gates[@]}"; }
-
-# Makes this run wait for the container's health as usual.
-forbid_trial() { options[trial]=''; }
-
-# Exits if there are words after `--`, unless they are the command of --exec.
-reject_further_args() {
-  if [[ ${#further_args[@]} != 0 && ${options[mode]} != execute ]]; then
-    die "$could_not_run" "unexpected words after --; see --help"
-  fi
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/outcomes.sh =============================================================================================
-add_runtime_file service/outcomes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
-import service/containers service/contents service/mounts service/secrets service/settings service/unreferenced
-import service/completion service/volumes
-
-readonly max_check_message_bytes=500
-
-check_message='' # why the last command of execute_check has failed
-
-# Runs all checks of the service. Its container, if it has one, must have been inspected.
-check_service_outcomes() {
-  local id=${id_of[$service]-}
-  check_volume_space
-  check_volume_contents
-  report_unreferenced_connections
-  if [[ -n $id ]] && has_completed "$id"; then # it may have outlasted its deployment
-    record_completion "$id"
-  fi
-  [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
-  check_mounts "$id"
-  declared_checks
-}
-
-# Checks the space of each volume that the service or the job writes to.
-check_volume_space() {
-  local i storage
-  for i in "${!volume_storage[@]}"; do
-    storage=${volume_storage[i]}
-    [[ -n ${volume[$i.is_writable]} ]] || continue
-    if [[ ${volume[$i.type]} != named ]]; then
-      check_space "$service" "$storage"
-    elif inspect_volumes "$storage"; then
-      check_space "$service" "${docker_volume[$storage.mountpoint]}"
-    fi
-  done
-}
-
-# run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
-run_check() {
-  execute_check "${@:2}" || true
-  if [[ $check_message == 'warning: '?* ]]; then
-    report_forecast "$service" "$1" '' "${check_message#warning: }"
-  else
-    report_check "$service" "$1" '' "$check_message"
-  fi
-}
-
-# Works like execute_check for the `drift_check`, and succeeds if there is none.
-run_drift_check() {
-  ((${#drift_check[@]} > 0)) || return 0
-  execute_check "${drift_check[@]}"
-}
-
-# execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
-execute_check() {
-  local seconds=$1 line status=0
-  check_message=''
-  run_in_container container_first_line "${id_of[$service]}" "$seconds" "${@:2}" || status=$?
-  line=$REPLY
-  if ((status == over_limit)); then
-    check_message="it was killed, or has not finished within $seconds s"
-  elif ((status != 0)); then
-    line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
-    check_message=${line::max_check_message_bytes}
-  fi
-  return "$status"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/peers.sh ================================================================================================
-add_runtime_file service/peers.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The other hosts of the service. A member of an ensemble cannot become healthy while too many of them are down.
-import common/this_host common/waiting service/phase service/settings
-
-# The results of is_waiting_for_peers.
-reachable_count=0 # including this host
-missing_peers=()
-
-# Tests whether another host of the service is unreachable. Once this run has disturbed a running container, that is an
-# excuse only for a service with a gate; any other unhealthy container is rolled back.
-is_waiting_for_peers() {
-  local peer
-  reachable_count=0 missing_peers=()
-  [[ -n $ready_port ]] || return 1
-  if has_disturbed_service && ! has_gate; then
-    return 1
-  fi
-
-  for peer in "${hosts[@]}"; do
-    if accepts_connection 2 "$(address_of "$peer")" "$ready_port"; then
-      reachable_count=$((reachable_count + 1))
-    elif [[ $peer != "$host" ]]; then
-      missing_peers+=("$peer")
-    fi
-  done
-  ((${#missing_peers[@]} > 0))
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/phase.sh ================================================================================================
-add_runtime_file service/phase.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# How far this run has got, which decides what a rollback has to undo. up.sh advances it, and rollback.sh reads it.
-#
-#   unchanged    Nothing needs to be undone.
-#   approved     The gate allows the stop. Its lock is held, and other containers of an adoption may have been stopped.
-#   updating     The running container has received other limits or another restart policy.
-#   adding       The files are installed for the service's first container.
-#   starting     The files are installed for a container that had stopped.
-#   restarting   The running container is stopped and started with new files.
-#   reloading    The running container receives new files and a signal.
-#   replacing    The previous container is stopped or renamed to SERVICE.prev, and the new one is on trial.
-#   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
-#
-# The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
-import common/files common/paths service/settings
-
-phase=unchanged
-
-# begin_phase PHASE: a replacement, an adoption or a restart that this run has resumed stays the thing to undo.
-begin_phase() {
-  if ! has_disturbed_service; then
-    phase=$1
-  fi
-}
-
-# Ends the phase, after a commit or a rollback.
-end_phase() { phase=unchanged; }
-
-# Tests whether a new container is on trial, while the previous one is kept for a rollback.
-has_two_containers() { [[ $phase == replacing || $phase == adopting ]]; }
-
-# Tests whether this run has disturbed a container that was running.
-has_disturbed_service() { has_two_containers || [[ $phase == restarting || $phase == reloading ]]; }
-
-# --- The adoption file ---
-#
-# It exists during an adoption, and holds the restart policy of the unmanaged container.
-
-is_adoption_unfinished() { [[ -r ${path_of[adoption]/<service>/$service} ]]; }
-
-# begin_adoption RESTART_POLICY
-begin_adoption() {
-  make_state_directory state
-  write_durably "${path_of[adoption]/<service>/$service}" 0644 "$1"
-  begin_phase adopting
-}
-
-# Returns the restart policy of the unmanaged container in REPLY.
-adopted_restart_policy() {
-  REPLY=$(<"${path_of[adoption]/<service>/$service}")
-  REPLY=${REPLY:-always} # a power failure may have left the file empty
-}
-
-end_adoption() {
-  end_phase
-  rm -f -- "${path_of[adoption]/<service>/$service}"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/print.sh ================================================================================================
-add_runtime_file service/print.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host docker/images host/isolation host/ownership
-import service/anonymous_volumes service/definition service/isolation service/network service/settings service/volumes
-
-# Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
-print_command() {
-  local network
-  local -A kept_volumes=()
-  local -a words variables=() aliases
-  identify_host
-  at_host "$host" ||
-    die "$could_not_run" "this script does not apply to host $host; set HERD_HOST to one of ${hosts[*]}"
-  read_own_history
-  load_definition
-  load_volumes
-
-  find_secret_variables variables
-  read_kept_volumes kept_volumes
-  words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
-  anonymous_mount_flags kept_volumes words
-  guard_flags words
-  identity_flags words own
-  print_omissions "${variables[@]}"
-  print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$(print_image_to_run)" "${args[@]}"
-
-  [[ -z $is_isolated ]] || return 0
-  alias_flags aliases "${flags[@]}"
-  for network in "${joined_networks[@]:1}"; do
-    print_words 'docker network connect' ' ' "${aliases[@]}" "$network" "$service"
-  done
-}
-
-# Prints the ID of the image if this machine has the recorded build without its tag, and otherwise the reference.
-print_image_to_run() {
-  local id tagged_id
-  # The subshells keep a user without access to Docker from ending the script.
-  if [[ -n $recorded_id ]] && id=$(find_local_image "$image" "$recorded_id" "$recorded_digest" && echo "$REPLY"); then
-    tagged_id=$(image_id_of "$image" && echo "$REPLY") || true
-    [[ $tagged_id == "$id" ]] || { echo "$id" && return; }
-  fi 2>/dev/null
-  echo "$image"
-}
-
-# find_secret_variables ARRAY_NAME: appends the names of the variables that are or contain secrets.
-find_secret_variables() {
-  local -n variable_names=$1
-  local entry
-  for entry in "${secret_env[@]}" "${assembled_env[@]}"; do
-    if [[ $entry != =* ]]; then
-      variable_names+=("${entry%%=*}")
-    fi
-  done
-}
-
-# read_kept_volumes ARRAY_NAME: fills an associative array with the anonymous volumes that the service keeps, by target.
-read_kept_volumes() {
-  local -n kept_at=$1
-  local -A recorded=()
-  local target
-  read_anonymous_record recorded
-  for target in "${!recorded[@]}"; do
-    if ! is_mount_point "$target"; then
-      kept_at["$target"]=${recorded[$target]}
-    fi
-  done
-}
-
-# print_omissions SECRET_VARIABLE...: prints comments about what the command lacks.
-print_omissions() {
-  if (($# > 0)); then
-    print_line "# Docker takes these secrets from your environment: $*"
-  fi
-  if ((${#assembled_args[@]} > 0)); then
-    # shellcheck disable=SC2016 # the `$` is literal
-    print_line '# Replace each ${secret:NAME} in the arguments with that secret.'
-  fi
-  if [[ -n $health_command ]]; then
-    print_line "# The Docker client cannot set this health check, which runs without a shell: $health_command"
-  fi
-}
-
-# print_words COMMAND SEPARATOR WORD...: prints a command, with each word quoted if it needs that.
-print_words() {
-  local text=$1 separator=$2 word
-  for word in "${@:3}"; do
-    if [[ $word == *[![:print:]]* ]]; then
-      printf -v word %q "$word"
-    elif [[ ! $word =~ ^[A-Za-z0-9_@%+=:,./-]+$ ]]; then
-      word=${word@Q}
-    fi
-    text+=$separator$word
-  done
-  printf '%s\n' "$text"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/recovery.sh =============================================================================================
-add_runtime_file service/recovery.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Recovering from a run that was killed, or that is waiting for other hosts, or has left its container on trial.
-#
-# A replacement passes through these states; see `replace` in up.sh. Each is recognized by the containers that exist:
-#
-#   SERVICE   .next   .prev
-#   old       new                 Remove the new one. Start the old one, if it was stopped for the replacement.
-#             new     old         Remove the new one, and restore the old one.
-#   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
-#                     old         A rollback was interrupted. Restore the old one.
-#
-# A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
-import common/messages docker/containers docker/flush host/removal
-import service/completion service/containers service/decision service/gate service/inputs service/limits
-import service/options service/phase service/rollback service/settings service/surge
-
-# Tests whether `recover` has anything to do.
-was_interrupted() {
-  exists "$service.next" || exists "$service.prev" || is_adoption_unfinished || was_stopped_for_promotion
-}
-
-was_stopped_for_promotion() {
-  exists "$service" && ! exists "$service.prev" && has_promotable_surge && was_stopped_for_replacement
-}
-
-# Leaves either one container, or a new one on trial with `phase` set accordingly.
-recover() {
-  local had_previous_copies=''
-  if ! was_interrupted; then
-    if [[ ${options[trial]} == judge ]] && has_previous_copies; then
-      begin_phase restarting
-    fi
-    return 0
-  fi
-  if has_previous_copies; then
-    had_previous_copies=yes
-  fi
-
-  if exists "$service.next"; then
-    recover_unstarted
-  elif was_stopped_for_promotion; then
-    try_restore_previous recovery
-  fi
-  if exists "$service.prev"; then
-    recover_replacement
-  fi
-  if is_adoption_unfinished; then
-    recover_adoption
-  fi
-  flush_host
-
-  find_service_containers
-  if [[ -n $had_previous_copies ]]; then
-    find_inputs strict # restoring the copies may have changed the secrets that are read from them
-  fi
-}
-
-# Removes a new container that was never started.
-recover_unstarted() {
-  require_managed "$service.next"
-  if exists "$service" && ! exists "$service.prev" && was_stopped_for_replacement; then
-    try_restore_previous recovery
-  fi
-  log "recovering from an interrupted run: removing $service.next, which was never started"
-  remove_container --force "$service.next" || die "$failed" "cannot remove $service.next"
-}
-
-# A replacement sets the restart policy to `no` just before it stops a container.
-was_stopped_for_replacement() {
-  inspect_role "$service"
-  local id=$REPLY
-  is_managed "$id" && [[ ${container[$id.restart]} == no ]] || return 1
-  applied_setting "$id" restart
-  [[ $REPLY != no ]]
-}
-
-# can_resume ID: tests whether only the health check of an inspected new container remains.
-can_resume() {
-  is_managed "$1" && needs_no_replacement "$1" || return 1
-  [[ ${options[trial]} == judge ]] || is_running "$1" || has_completed "$1"
-}
-
-recover_replacement() {
-  local id=${id_of[$service]-}
-  require_managed "$service.prev"
-  if [[ -n $id ]]; then
-    require_managed "$service"
-    if can_resume "$id"; then
-      begin_phase replacing
-      return 0
-    fi
-    enter_gate "$id" || exit "$waiting" # it never passed a health check, but the quorum may depend on it
-    log "recovering from an interrupted run: removing the new container, which never passed a health check"
-    set_aside_failed || die "$failed" "cannot remove $service"
-  fi
-
-  log "recovering from an interrupted run: restoring $service.prev"
-  rename_container "$service.prev" "$service" || die "$failed" "cannot rename $service.prev"
-  find_service_containers
-  try_restore_previous recovery # now, so that the service runs even if the rest of this run fails
-  remove_set_aside "$id"
-}
-
-recover_adoption() {
-  local id=${id_of[$service]-}
-  begin_phase adopting
-  if [[ -n $id ]] && is_managed "$id"; then
-    inspect_role "$service"
-    if can_resume "$id"; then
-      return 0
-    fi
-    enter_gate "$id" || exit "$waiting" # the quorum may depend on it
-  fi
-  log "recovering from an interrupted adoption"
-  roll_back_adoption recovery
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/reload.sh ===============================================================================================
-add_runtime_file service/reload.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/inputs/reload.sh ========================================================================================
+add_runtime_file service/inputs/reload.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Making the running container load new files.
-import common/messages common/untrusted docker/answers docker/containers
-import service/containers service/secrets service/settings
+import common/messages common/untrusted docker/answers docker/containers service/container/containers
+import service/container/settings service/inputs/secrets
 
 manual_steps=() # for the report
 
@@ -5091,350 +3366,15 @@ show_manual_steps() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/removal.sh ==============================================================================================
-add_runtime_file service/removal.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Removing a service from this host. Its data is always kept.
-import common/files common/messages common/paths common/this_host docker/containers
-import host/inventory host/lifetimes host/networks host/ownership host/removal host/timers
-import service/containers service/definition service/gate service/lock service/network service/options
-import service/settings common/flush docker/flush
-
-# Tests whether this host is one of `former_hosts`, and then sets `host`.
-is_former_host() {
-  local name
-  ((${#former_hosts[@]} > 0)) || return 1
-  identify_host
-  if at_host "$host"; then
-    return 1
-  fi
-  for name in "${former_hosts[@]}"; do
-    if [[ $host == "$name" || $host == "${name%%.*}" ]]; then
-      set_host "$name"
-      return 0
-    fi
-  done
-  return 1
-}
-
-# Runs the script on a host that was removed from the service.
-former_host_main() {
-  set_log_prefix "$host $service"
-  require_ownership
-  read_service_containers
-  if ! exists "$service"; then
-    if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
-      rm -f -- "${path_of[roll]/<service>/$service}"            # a rejoin must pass the gate
-      release_claim "$service"
-    fi
-    log "this host was removed from the service and has no container"
-    return 0
-  fi
-
-  require_managed "$service"
-  case ${options[mode]} in
-    leave) leave_service ;;
-    plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
-    *)
-      log "this host was removed from the service but still has its container;" \
-        "run $(advice "core/$service.sh --leave" "\`herdc deploy --prune\`")"
-      report_waiting "this host was removed from the service but still has its container"
-      return "$waiting"
-      ;;
-  esac
-}
-
-# Implements --leave.
-leave_service() {
-  local id=${id_of[$service]}
-  local -a network
-  lock_service
-  at_host "${hosts[0]}" # this host is no longer in the table, and any other one has the names of the members
-  load_definition
-  gate_network_flags network
-  may_leave "$id" "$service" "${network[@]}" || return
-  remove_service_container "$id" "$service"
-  release_claim "$service"
-}
-
-# remove_service_container ID SERVICE: removes an inspected container, and prints where its data remains.
-remove_service_container() {
-  local id=$1 service_name=$2 name=${container[$1.name]} number sources
-  sources=$(for number in ${container[$id.all_mounts]}; do
-    printf '%s\n' "${container[$id.mount.$number.source]}"
-  done | grep . | sort | paste -sd ' ') || true
-
-  rm -f -- "${path_of[roll]/<service>/$service_name}" # the gate has forgotten this host
-  change_container update --restart=no "$name" || die "$failed" "failed to update container $name"
-  change_container stop "$name" || die "$failed" "failed to stop $name"
-  remove_container "$name" || die "$failed" "failed to remove $name"
-  if [[ $name == "$service_name" || $name == "$service_name.surge" ]]; then # a leftover container owns no rules
-    drop_rules_of "$name" || die "$failed" "removed $name, but not its firewall rules"
-  fi
-  remove_unused_networks || die "$failed" "removed $name, but not its network"
-  flush_host
-  print_line "$host $name: removed; data is kept${sources:+ in $sources}"
-}
-
-# release_claim SERVICE: once its last container is gone, deletes the files of a service, and frees its name for other
-# deployments. The data keeps its owner.
-release_claim() {
-  local name=$1 id
-  require_inventory
-  for id in "${!service_of[@]}"; do
-    [[ ${service_of[$id]} != "$name" ]] || return 0
-  done
-  remove_timer "$name" # the container may have been removed manually
-  drop_rules_of "$name" || die "$failed" "failed to unload the firewall rules of $name"
-  release_images "$name"
-  remove_files service "$name"
-  flush_host_files
-}
-
-# release_images SERVICE: records that this deployment has run the service's images. On a host with several deployments,
-# images/gc.sh would otherwise keep them, as those of a neighbor.
-release_images() {
-  local file=${path_of[images]/<service>/$1} ids
-  [[ -f $file ]] || return 0
-  ids=$(print_files "$file" "${path_of[former_images]}" | sort --unique)
-  write_durably "${path_of[former_images]}" 0644 "$ids" || # a removal must be able to free a full disk
-    log_error "cannot write ${path_of[former_images]}: a cleanup may keep the images of $1"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/reports.sh ==============================================================================================
-add_runtime_file service/reports.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The report about a service or a job; see docs/reference/host-reports.md.
-import common/report docker/containers docker/images
-import service/changes service/containers service/data_guards service/image service/reload service/settings
-
-missing_images=() # the references of the service's images that this host lacks
-
-# report_process ID: adds the members about the process of an inspected container.
-report_process() {
-  if is_running "$1"; then
-    report_flag running
-  fi
-  report_string restart_count "${container[$1.restarts]#0}"
-}
-
-report_missing_images() {
-  missing_images=()
-  for_each_image note_missing_image
-  if ((${#missing_images[@]} > 0)); then
-    report_flag needs_image
-    report_list missing_images "${missing_images[@]}"
-  fi
-}
-
-# note_missing_image REFERENCE ID DIGEST ARCHITECTURE
-note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
-
-# print_service_report ACTION: prints the line, with the members that have been added so far.
-print_service_report() {
-  report_string action "${1/adopt/replace}"
-  report_list changes "${changes[@]}"
-  report_list abandons "${abandoned[@]}"
-  report_list notes "${manual_steps[@]}"
-  print_report service "$service"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/rollback.sh =============================================================================================
-add_runtime_file service/rollback.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
-import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
-import service/containers service/copies service/create service/gate service/health service/inputs service/limits
-import service/options service/phase service/reload service/settings service/surge
-
-# abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
-abort() {
-  local reason=$1 status=${2:-$failed}
-  trap '' INT TERM HUP
-  trap - EXIT
-  set +e # attempt every remaining step, even if one fails
-  log_error "$reason"
-  if ! wait_for_docker; then
-    if has_two_containers; then
-      die "$failed" "$service IS NOT RUNNING on $host; $run_again when Docker responds"
-    fi
-    die "$failed" "$service may not be running on $host; $run_again when Docker responds"
-  fi
-
-  read_service_containers # the failed command may have taken effect
-  if exists "$service" && [[ $reason != interrupted ]]; then
-    show_log "$service"
-  fi
-  if exists "$service.next"; then
-    remove_container --force "$service.next"
-  fi
-  undo_phase "$reason"
-  if [[ ${options[adopt]} == yes ]]; then # with --adopt=any, the deployment restores the whole project
-    end_adoptions restore
-  fi
-
-  if [[ $reason == interrupted ]]; then
-    leave_gate back
-  else
-    leave_gate failed
-  fi
-  (flush_host) # its failure must not change the status
-  exit "$status"
-}
-
-# abort_on_exit STATUS: the EXIT trap. Rolls back after an unexpected exit, such as on a full disk. Status 3 leaves a
-# consistent state.
-abort_on_exit() {
-  if [[ $1 != "$waiting" && $phase != unchanged ]]; then
-    abort "a command failed"
-  fi
-}
-
-# undo_phase REASON
-undo_phase() {
-  local has_wrong_files=''
-  [[ $phase != unchanged && $phase != approved ]] || return 0
-  restore_inputs || has_wrong_files=yes
-  if ! has_two_containers; then
-    restore_settings "${id_of[$service]-}" || log_error "failed to restore these settings of $service"
-  fi
-  case $phase in
-    starting | restarting)
-      if has_inputs; then
-        change_container restart "$service"
-      fi
-      ;;
-    reloading)
-      if [[ -n $has_wrong_files ]]; then
-        log_error "$service was not reloaded with the previous files; $run_again"
-      elif reload_service; then
-        log "reloaded with the previous files"
-      else
-        log_error "could not verify that the service reloaded the previous files"
-      fi
-      ;;
-    replacing) roll_back_replacement "$1" ;;
-    adopting) roll_back_adoption "$1" ;;
-  esac
-}
-
-# --- Replacements ---
-
-# roll_back_replacement REASON
-roll_back_replacement() {
-  local reason=$1 new_id=''
-  log_error "rolling back to the previous container"
-  if exists "$service.prev"; then
-    if exists "$service"; then
-      new_id=${id_of[$service]}
-      demote "$new_id" || set_aside_failed
-    fi
-    rename_container "$service.prev" "$service"
-  fi
-
-  read_service_containers
-  if exists "$service"; then
-    try_restore_previous "$reason"
-  else
-    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; $run_again"
-  fi
-
-  if [[ $reason == interrupted ]]; then
-    remove_set_aside "$new_id"
-  elif is_set_aside "$new_id"; then
-    keep_log "$service.failed"
-    log_error "the new container is kept as $service.failed"
-  fi
-}
-
-# Stops the new container, and frees the service's name by renaming it to SERVICE.failed. Removing it now would prolong
-# the outage, because its log is read first. Fails if it still has the name.
-set_aside_failed() {
-  change_container update --restart=no "$service" || true
-  change_container stop "$service" || true
-  if exists "$service.failed"; then
-    remove_container --force "$service.failed" || true
-  fi
-  # The first update fails if the container crashes during it. It would then start with dockerd, and take the ports.
-  { change_container update --restart=no "$service" && rename_container "$service" "$service.failed"; } ||
-    remove_container --force "$service"
-}
-
-# is_set_aside ID: tests whether a container is SERVICE.failed. ID may be empty.
-is_set_aside() { [[ -n $1 && ${container_named[$service.failed]-} == "$1" ]]; }
-
-# remove_set_aside ID: removes a container if it is SERVICE.failed. If that fails, the next replacement does.
-remove_set_aside() {
-  if is_set_aside "$1"; then
-    remove_container --force "$service.failed" || true
-  fi
-}
-
-# try_restore_previous REASON: restores the files and the restart policy of the previous container, which has its name
-# back, and starts it. A failure is only logged. REASON is that of `abort`, or `recovery`.
-try_restore_previous() {
-  require_managed "$service"
-  applied_setting "$REPLY" restart
-  local policy=${REPLY:-always}
-  restore_inputs || log_error "the previous container does not have all its previous files; $run_again"
-  change_container update --restart="$policy" "$service" || true
-  if is_finished; then
-    log "the previous container is back; it had completed"
-  elif start_again "$1"; then
-    log "the previous container is running again"
-  else
-    log_error "failed to start the previous container (see Docker's error above): $service IS NOT RUNNING on $host"
-  fi
-}
-
-# Tests whether the container that has the service's name again had run to its end, so that it must not run twice.
-is_finished() {
-  local id=${container_named[$service]-}
-  [[ -n $id ]] && inspect_containers "$id" && has_finished "$id"
-}
-
-# start_again REASON: starts the container. After a signal, a stop may still be in progress and has to finish first.
-start_again() {
-  if [[ $1 == interrupted ]]; then
-    change_container stop "$service"
-  fi
-  start_container "$service"
-}
-
-# --- Adoptions ---
-
-# roll_back_adoption REASON
-roll_back_adoption() {
-  local new_id=''
-  log_error "rolling back to the unmanaged container"
-  if exists "$service.pre-herd"; then
-    if exists "$service"; then
-      new_id=${id_of[$service]}
-      set_aside_failed
-    fi
-    rename_container "$service.pre-herd" "$service"
-  fi
-
-  adopted_restart_policy
-  change_container update --restart="$REPLY" "$service"
-  is_finished || start_again "$1" ||
-    log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
-  end_adoption
-  remove_set_aside "$new_id"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/secrets.sh ==============================================================================================
-add_runtime_file service/secrets.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/inputs/secrets.sh =======================================================================================
+add_runtime_file service/inputs/secrets.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The values of the service's secrets.
 #
 # A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
 # variable, as at boot, the copy that an earlier run installed is used. copies.sh installs those.
 import common/lists common/messages common/paths common/templates docker/client docker/containers
-import service/definition service/settings
+import service/container/definition service/container/settings
 
 # The results of read_secret_values.
 declare -gA secret_values=() # the variables that are or contain secrets
@@ -5650,6 +3590,1437 @@ print_secret_versions() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== service/main.sh =================================================================================================
+add_runtime_file service/main.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The command line of core/SERVICE.sh.
+import common/messages common/pins common/project common/this_host docker/flush service/container/definition
+import service/container/image service/container/options service/container/settings service/container/stop service/begin
+import service/exec service/gate service/incoming service/print service/removal service/status service/surge service/up
+
+service_usage() {
+  cat <<END
+Usage: $script_name [--dry-run | --status | --print | --pull | --stop | --leave | --break-lock] [OPTION...]
+       $script_name --exec [--rm] [--tty] [-- COMMAND...]
+
+Create or update the container of service $service on this host. The script is idempotent.
+Hosts: ${hosts[*]}
+
+If the service sets rolling_update.gate, that program, the rolling-update gate, must approve each replacement of the
+container. It keeps too many members of an ensemble from stopping at once.
+
+Options:
+  --dry-run       Show what would be done
+  --status        Print the status of the container, and run its checks
+  --print         Print the \`docker run\` command for this host, without the values of secrets
+  --json          Print a report as JSON, and the log on the standard error
+  --checks        With --status --json, run the checks too
+  --pull          Only fetch the images that the service needs
+  --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
+  --stop          Stop the container, and keep it stopped, also after a reboot
+  --start         Start it again after --stop
+  --skip-test     When the data moves, do not test the service before clients can reach it
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
+  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
+  --discard-changes=CONTAINER
+                  Adopt that container even if it has changed files outside its mounts
+  --drop-mount=PATH
+                  Adopt that container although the service does not have its writable mount at PATH
+  --leave         Remove the container from a host that was removed from the service; data is kept
+  --skip-gate=$service
+                  Bypass the rolling-update gate, for example when the other members are permanently lost
+  --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
+  --init-volume=[HOST:]VOLUME
+                  Accept that VOLUME has lost its data on this host; deletes nothing
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now, or
+                  take VOLUME over from another service of this deployment
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data, or
+                  another major version or base system of a database
+  --help          Show this help and exit
+
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
+
+Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
+for the rolling-update gate.
+END
+}
+
+service_main() {
+  parse_options "$@"
+  if [[ ${options[mode]} == help ]]; then
+    service_usage
+    return 0
+  fi
+  reject_further_args
+  load_project
+
+  if [[ ${options[mode]} == print ]]; then
+    print_command
+  elif is_former_host; then
+    former_host_main
+  else
+    run_service_command
+  fi
+}
+
+run_service_command() {
+  local mode=${options[mode]}
+  if [[ $mode =~ ^(up|plan|pull|receive|test)$ ]]; then
+    require_pins "$service" || exit "$failed"
+  fi
+  identify_service
+  find_roll_digest
+
+  case $mode in
+    pull | break_lock) load_definition ;;
+    up | plan | status | describe | surge | receive | test) load_desired_state ;;
+  esac
+  case $mode in
+    up) up ;;
+    plan) plan_service ;;
+    status) show_status ;;
+    describe) describe_service ;;
+    pull) pull_images ;;
+    surge) start_surge ;;
+    end_surge) end_surge ;;
+    execute) execute ;;
+    receive) receive_volume_here ;;
+    test) test_service ;;
+    stop) keep_stopped ;;
+    break_lock) break_rolling_lock ;;
+    leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
+  esac
+  case $mode in
+    receive | stop | break_lock) flush_host ;;
+  esac
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/members.sh ==============================================================================================
+add_runtime_file service/members.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# core/SERVICE-members.sh, which changes the membership of an ensemble.
+import common/messages common/paths common/project common/report common/this_host docker/answers
+import service/container/containers service/container/definition service/container/settings service/network/names
+import service/begin
+
+members=() # set by the script: the membership command and its first arguments, which run in the service's container
+
+members_usage() {
+  cat <<END
+Usage: $script_name [--dry-run] [--json]
+
+Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
+
+Run this script on one current member. Changes are applied one at a time, and only while all remaining members are
+healthy. To add a host, run core/$service.sh on it first. To remove a host, run this script first, and then
+core/$service.sh --leave on that host, unless it is permanently lost.
+
+Options:
+  --dry-run  Show what would be done
+  --json     Print a report as JSON, and the log on the standard error
+  --help     Show this help and exit
+
+Environment:
+  HERD_HOST  Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 another step is required first.
+END
+}
+
+members_main() {
+  local word operation=apply
+  for word in "$@"; do
+    case $word in
+      --dry-run) operation=plan ;;
+      --json) start_reports ;;
+      --help | -h) members_usage && return ;;
+      *) die "$could_not_run" "unknown option $word; see --help" ;;
+    esac
+  done
+  load_project
+  identify_service
+  read_service_containers
+
+  if [[ $operation == apply ]]; then
+    require_running_member
+    add_member_names
+    run_members apply || return
+    log "membership is up to date"
+  elif [[ -n $report_fd ]]; then
+    describe_members
+  else
+    require_running_member
+    run_members plan || return
+    log "no further changes"
+  fi
+}
+
+require_running_member() {
+  exists "$service" ||
+    die "$could_not_run" "$service has no container on $host$(advice '; run this script on a current member' '')"
+  require_managed "$service"
+  is_running "$REPLY" ||
+    die "$could_not_run" "$service is not running on this host ($(describe_state "$REPLY"));" \
+      "$(advice 'run this script on a healthy member' "see \`herdc logs $(quoted "$service")\`")"
+}
+
+# Implements --dry-run with --json. A change that has to wait is part of the report, and no failure.
+describe_members() {
+  local id=${id_of[$service]-} status=0
+  if [[ -z $id ]] || ! is_managed "$id" || ! is_running "$id"; then
+    report_string action keep # only a running member knows the ensemble
+    print_report members "$service"
+    return 0
+  fi
+  run_members plan || status=$?
+  ((status == waiting)) || return "$status"
+}
+
+# Lets this member resolve the declared members, even if its own script has not run yet.
+add_member_names() {
+  local member
+  local -a entries=()
+  name_networks
+  [[ ${#joined_networks[@]} != 0 && -f ${path_of[names]/<service>/$service} ]] || return 0
+  for member in "${hosts[@]}"; do
+    entries+=("$member:$(address_of "$member")")
+  done
+  write_names_file keep "${entries[@]}"
+}
+
+# run_members apply|plan: runs the membership command, and returns its status. The command prints "add HOST ..." or
+# "remove HOST ..." for each change, and ends with the reason if it exits with status 3.
+run_members() {
+  local output line verb name last_line='' seconds=60 status=0
+  local -a lines=() joining=() leaving=()
+  if [[ $1 == apply ]]; then
+    seconds=3600 # a new member receives all data
+  fi
+  output=$(container_message "$seconds" exec "$service" "${members[@]}" "$1") || status=$?
+  while IFS= read -r line; do
+    [[ -n $line ]] || continue
+    log "$line"
+    last_line=$line
+    read -r verb name _ <<<"$line"
+    [[ $name =~ ^[A-Za-z0-9][A-Za-z0-9_.-]*$ ]] || continue
+    case $verb in
+      add) joining+=("$name") ;;
+      remove) leaving+=("$name") ;;
+      *) continue ;;
+    esac
+    lines+=("$line")
+  done <<<"$output"
+  ((status == 0 || status == waiting)) || return "$status"
+
+  if ((status == waiting)); then
+    report_string waiting "${last_line:-${members[0]} exited with status $status}"
+  fi
+  if ((${#lines[@]} > 0)); then
+    report_string action update
+    report_needs_planner 'its members change'
+  else
+    report_string action keep
+  fi
+  report_list changes "${lines[@]}"
+  report_list joining "${joining[@]}"
+  report_list leaving "${leaving[@]}"
+  print_report members "$service"
+  return "$status"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/network/isolation.sh ====================================================================================
+add_runtime_file service/network/isolation.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The service's part in the isolation of containers: the MAC addresses by which the firewall knows its containers, and
+# its rules. See host/isolation.sh.
+import common/files common/messages docker/client docker/containers docker/networks host/firewall host/isolation
+import host/ownership service/container/changes service/container/definition service/container/settings
+
+# --- Containers ---
+
+# identity_flags ARRAY_NAME own|surge|temporary [NUMBER]: appends the flags that give a container a MAC address of the
+# service on each of its networks. Containers that can run at the same time need different ones. NUMBER is the result of
+# next_surge_number.
+identity_flags() {
+  local -n identified=$1
+  local number mac i flag option aliases=''
+  [[ -n $is_isolated ]] || return 0
+  case $2 in
+    own) number=0 ;;
+    surge) number=$3 ;;
+    temporary) number=$((RANDOM + 3)) ;;
+  esac
+  mac_prefix_of "$service"
+  printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
+  for flag in "${flags[@]}"; do
+    if [[ $2 == own && $flag == --network-alias=* ]]; then
+      aliases+=,alias=${flag#*=}
+    fi
+  done
+
+  for i in "${!networks[@]}"; do
+    option=mac-address=$mac
+    if [[ ${networks[i]} == external:* ]]; then
+      option='' # such a network may span the hosts, which would all use this address
+    fi
+    if ((i == 0)); then
+      identified+=(${option:+"--$option"})
+    else # `docker network connect` cannot set the address
+      identified+=("--network=name=${joined_networks[i]}${option:+,$option}$aliases")
+    fi
+  done
+}
+
+# Exits if another service on this host has the same MAC addresses. The compiler cannot know one of another deployment,
+# or one that has left the source.
+require_own_identity() {
+  local file jump
+  [[ -n $is_isolated ]] || return 0
+  mac_prefix_of "$service"
+  jump="-s $REPLY:00:00/$service_mask -j "
+  while IFS= read -r file; do
+    file=${file##*/}
+    [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
+      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
+        "give the same MAC address; rename $service. Nothing was changed"
+  done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
+}
+
+# Exits if the firewall could not identify a new container by those flags.
+require_identity_support() {
+  require_own_identity
+  if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
+    die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
+      "$REPLY; nothing was changed"
+  fi
+}
+
+# helper_flags ARRAY_NAME: appends the flags for a temporary container that does not get those of the service.
+helper_flags() {
+  local -n helper=$1
+  identity_flags "$1" temporary
+  helper+=(${is_isolated:+--cap-drop=NET_RAW})
+}
+
+# has_identity ID: tests whether an inspected container is still on all networks where it needs its MAC address.
+has_identity() {
+  local network
+  [[ -n $is_isolated ]] || return 0
+  for network in "${joined_networks[@]}"; do
+    is_on_network "$1" "$network" || return 1
+  done
+}
+
+# announce_container ID: makes a container that has just started send its MAC addresses to its neighbors, which may know
+# its IP addresses under others. Docker does that only since version 28; before, it derived the one from the other.
+announce_container() {
+  local id=$1 rules=$firewall_directory/$first_name.$service.access.rules
+  [[ -z $job && (-e $rules || -e $rules.old) ]] || return 0
+  if reinspect_container "$id" && [[ -n ${container[$id.ip]-} && ${container[$id.pid]} != 0 ]]; then
+    # shellcheck disable=SC2016 # the inner shell expands these
+    nsenter --target "${container[$id.pid]}" --net sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify
+      ip -brief link show type veth | while read -r name _ mac _; do
+        ip link set dev "${name%@*}" address "$mac"
+      done' 2>/dev/null || true # it may have exited
+  fi
+  forget_details "$id"
+}
+
+# --- Rules ---
+
+# Returns in REPLY the rules for the connections that the service may open.
+find_service_access() {
+  REPLY=''
+  [[ -n $is_isolated ]] || return 0
+  REPLY=$(load_isolation && print_access_rules "$service")
+}
+
+# Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
+prepare_access() {
+  local name=$first_name.$service.access rules
+  require_identity_support
+  if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
+    exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
+  fi
+  find_service_access || return
+  rules=$REPLY
+  if [[ -n $rules || -e $firewall_directory/$name.rules ]]; then
+    with_network_lock set_rules "$name" "$rules"
+  fi
+}
+
+# stale_access_files ARRAY_NAME: fills an array with the existing rules that only a previous container needs.
+stale_access_files() {
+  local -n stale=$1
+  local prefix=$firewall_directory/$first_name.$service
+  stale=()
+  if [[ -e $prefix.access.rules.old ]]; then
+    stale+=("$prefix.access.rules.old")
+  fi
+  if [[ -e $prefix.exempt.rules && (-n $is_isolated || ${#networks[@]} == 0) ]]; then
+    stale+=("$prefix.exempt.rules")
+  fi
+}
+
+# Unloads those rules, once that container cannot start again. They stay if this script is older than a move, because
+# they then open the new address.
+commit_access() {
+  local -a files
+  ((${#moved_names[@]} == 0)) || return 0
+  stale_access_files files
+  if ((${#files[@]} > 0)); then
+    with_network_lock drop_rules "${files[@]}"
+  fi
+}
+
+# Tests whether the service's rules on this host are the desired ones, and no others.
+has_current_access() {
+  local -a files
+  stale_access_files files
+  ((${#files[@]} == 0)) || return 1
+  find_service_access && has_contents "$firewall_directory/$first_name.$service.access.rules" "$REPLY"
+}
+
+# Adds to `changes` whether they differ.
+find_access_drift() { has_current_access || add_change "isolation: rules missing or changed -> loaded"; }
+END_OF_RUNTIME_FILE
+
+# ==== service/network/names.sh ========================================================================================
+add_runtime_file service/network/names.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The host names that the service's container resolves.
+#
+# Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
+# mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
+import common/files common/lists common/messages common/paths docker/networks host/names service/container/changes
+import service/container/definition service/container/settings
+
+# names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
+# networking gets from its host. A name without an address gets no line.
+names_text() {
+  local entry at text='# Written by herdc.'
+  if ((${#joined_networks[@]} > 0)); then
+    text+=$'\n127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback'
+  fi
+  for entry in "$@"; do
+    at=${entry#*:}
+    [[ -n $at ]] || continue
+    if [[ $at == host-gateway ]]; then
+      at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
+    fi
+    text+=$'\n'"$at ${entry%%:*}"
+  done
+  REPLY=$text
+}
+
+# write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
+# stay, for a container that may be rolled back. The old address of a linked service never stays: it would hide the
+# container of a service that has moved to this host.
+write_names() {
+  if [[ -n $has_names_file ]]; then
+    write_names_file "$1" "${host_entries[@]}" "${linked_services[@]/%/:}"
+  fi
+}
+
+# write_names_file keep|replace NAME:[ADDRESS]...
+write_names_file() {
+  local others=$1 file=${path_of[names]/<service>/$service} text line
+  shift
+  names_text "$@"
+  text=$REPLY
+  if [[ $others == keep && -f $file ]]; then
+    own_names "$file"
+    while IFS= read -r line; do
+      if [[ $'\n'$text$'\n' != *$'\n'"$line"$'\n'* ]] && ! is_listed "${line#* }" "${@%%:*}"; then
+        text+=$'\n'$line
+      fi
+    done <<<"$REPLY"
+  fi
+  if ((${#joined_networks[@]} == 0)); then
+    text=$(with_host_names "$text")
+  fi
+
+  if ! has_contents "$file" "$text" || ! is_names_copy_intact "$service"; then
+    set_names "$service" "$text" || die "$failed" "cannot write $file"
+  fi
+}
+
+# Tests whether a container has changed its /etc/hosts.
+has_added_names() {
+  [[ -n $has_names_file && -f ${path_of[names]/<service>/$service} ]] && ! is_names_copy_unchanged "$service"
+}
+
+# Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
+reset_names_copy() {
+  if has_added_names; then
+    write_names_copy "$service" "$(<"${path_of[names]/<service>/$service}")" ||
+      log_error "cannot write to ${path_of[mounted_names]%/*}"
+  fi
+}
+
+# Adds the differences from the desired names to `changes`, as "/etc/hosts: -OLD LINE, +NEW LINE".
+find_names_drift() {
+  local present='' desired
+  [[ -n $has_names_file ]] || return 0
+  if [[ -f ${path_of[names]/<service>/$service} ]]; then
+    own_names "${path_of[names]/<service>/$service}"
+    present=$REPLY
+    if [[ -x ${path_of[mounted_names]%/*} || ! -e ${path_of[mounted_names]%/*} ]] &&
+      ! is_names_copy_intact "$service"; then
+      add_change "/etc/hosts: a line is missing or changed, or over $max_added_names_bytes bytes are added -> reset"
+    fi
+  fi
+  names_text "${host_entries[@]}"
+  desired=$REPLY
+  [[ $present != "$desired" ]] || return 0
+
+  add_change "/etc/hosts: $(comm -3 <(sort <<<"$present") <(sort <<<"$desired") |
+    sed '/^$/d; s/^\t/+/; t; s/^/-/' | paste -sd , - | sed 's/,/, /g')"
+}
+
+# print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
+print_name_flags() {
+  [[ -f ${path_of[names]/<service>/$1} ]] || return 0
+  own_names "${path_of[names]/<service>/$1}"
+  awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/network/network.sh ======================================================================================
+add_runtime_file service/network/network.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The networks and the firewall rules of the service.
+#
+# On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
+# container's definition, so they change without a restart.
+import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks host/firewall
+import host/isolation host/networks host/ownership service/container/changes service/container/definition
+import service/container/settings service/network/isolation
+
+is_network_prepared=''
+
+# rules_file_of NAME: returns in REPLY the file with the rules of a service, or of its surge container.
+rules_file_of() { REPLY=$firewall_directory/$first_name.$1.rules; }
+
+# restrict ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT CLIENT...: prints the firewall rules for a port of the container.
+# The script's `restrictions` calls this. A CLIENT is a CIDR block or `cluster`.
+restrict() {
+  local at=${1#0.0.0.0} protocol=$2 port=$3 listen=$4 forwarded="4 -A HERD-FORWARD -p $2 -m conntrack"
+  local -a clients=("${@:5}")
+  if is_listed cluster "${clients[@]}"; then
+    find_cluster_blocks # so that the rules also work on a host whose /etc/hosts lacks the cluster
+    clients+=("${cluster_blocks[@]/#/cluster:}")
+  fi
+  if [[ ${flag_value[network]-} == host ]]; then
+    restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${clients[@]}"
+    return
+  fi
+
+  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${clients[@]}"
+  # Docker has already rewritten the destination, so only conntrack knows the published port.
+  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${clients[@]}"
+  # Docker also accepts packets that a neighbor routes directly to the container's address.
+  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
+}
+
+# admit_own_containers FLAG...: prints the rules that let containers reach a container with these flags at the address
+# of their host. Docker forwards a published port past the chain INPUT, except from the networks of that container.
+admit_own_containers() {
+  local port flag at network
+  for port in "${host_network_ports[@]/-/:}"; do
+    admit_containers "herd-$first_name" "-p ${port#*/} --dport ${port%/*}"
+  done
+  for flag in "$@"; do
+    [[ $flag =~ ^--publish=([0-9.]*):([0-9-]+):[0-9-]+/([a-z]+)$ ]] || continue
+    at=${BASH_REMATCH[1]#0.0.0.0} port="-p ${BASH_REMATCH[3]} --dport ${BASH_REMATCH[2]/-/:}"
+    for network in "${joined_networks[@]}"; do
+      if [[ $network == "herd-$first_name" || $network == "herd-${first_name}_own_"* ]]; then
+        admit_containers "$network" "${at:+-d $at }$port"
+      fi
+    done
+  done
+}
+
+print_service_rules() {
+  if has_restrictions; then
+    restrictions
+  fi
+  admit_own_containers "${flags[@]}"
+}
+
+# Returns the service's rules in REPLY. One with only private ports has none, and needs no subshell.
+find_service_rules() {
+  REPLY=''
+  if has_restrictions || [[ ${#host_network_ports[@]} != 0 || " ${flags[*]}" == *' --publish='* ]]; then
+    REPLY=$(print_service_rules)
+  fi
+}
+
+# --- Before and after a start ---
+
+require_external_networks() {
+  local entry
+  for entry in "${networks[@]}"; do
+    if [[ $entry == external:* ]] && ! network_id_of "${entry#*:}"; then
+      die "$could_not_run" "the external network ${entry#*:} does not exist on this host; nothing was changed." \
+        "Create it, or remove \`external\` from its declaration"
+    fi
+  done
+}
+
+# Creates the networks and loads the firewall rules, before any container of the service starts.
+prepare_network() {
+  local i rules
+  [[ -z $is_network_prepared ]] || return 0
+  require_external_networks
+  for i in "${!networks[@]}"; do
+    if [[ ${networks[i]} == external:* ]] || is_network_ready "${joined_networks[i]}"; then
+      continue
+    fi
+    with_network_lock create_network "${joined_networks[i]}" ||
+      die "$could_not_run" "failed to set up network ${joined_networks[i]}"
+  done
+
+  find_service_rules
+  rules=$REPLY
+  rules_file_of "$service"
+  if [[ -n $rules || -e $REPLY ]]; then
+    with_network_lock set_rules "$first_name.$service" "$rules" ||
+      die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+  fi
+  prepare_access || die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+  is_network_prepared=yes
+}
+
+# Unloads the previous rules, once the container that they protected cannot start again.
+commit_network() {
+  rules_file_of "$service"
+  if [[ -e $REPLY.old ]]; then
+    with_network_lock drop_rules "$REPLY.old" || die "$failed" "failed to unload the previous firewall rules"
+  fi
+  commit_access || die "$failed" "failed to unload the previous firewall rules"
+}
+
+# drop_rules_of NAME: unloads the rules of a service or a surge container that has been removed.
+drop_rules_of() {
+  local file
+  local -a files=("$firewall_directory/$first_name.$1"{,.access,.exempt}.rules{,.old})
+  for file in "${files[@]}"; do
+    if [[ -e $file ]]; then
+      with_network_lock drop_rules "${files[@]}"
+      return "$?"
+    fi
+  done
+}
+
+# alias_flags ARRAY_NAME FLAG...: fills an array with the flags of `docker network connect` for the aliases among FLAGs.
+alias_flags() {
+  local -n found_aliases=$1
+  local flag
+  found_aliases=()
+  for flag in "${@:2}"; do
+    if [[ $flag == --network-alias=* ]]; then
+      found_aliases+=("--alias=${flag#*=}")
+    fi
+  done
+}
+
+# connect_further_networks NAME FLAG...: connects a container that was created with the FLAGs to all networks but the
+# first. Before version 25, `docker create` accepts only one. An isolated container has them all from identity_flags.
+connect_further_networks() {
+  local name=$1 network
+  local -a aliases
+  [[ -z $is_isolated ]] || return 0
+  alias_flags aliases "${@:2}"
+  for network in "${joined_networks[@]:1}"; do
+    change_container network connect "${aliases[@]}" "$network" "$name" || return
+  done
+}
+
+# reconnect_networks ID: connects the service's existing container to each network that it has left or lost.
+reconnect_networks() {
+  local id=$1 network
+  local -a aliases
+  alias_flags aliases "${flags[@]}"
+  for network in "${joined_networks[@]}"; do
+    if ! is_on_network "$id" "$network"; then
+      docker network disconnect --force "$network" "$service" &>/dev/null || true
+      change_container network connect "${aliases[@]}" "$network" "$service" ||
+        die "$failed" "failed to connect $service to network $network"
+    fi
+  done
+}
+
+# --- Drift ---
+
+# find_network_drift ID: adds to `changes` each network that an inspected container lacks.
+find_network_drift() {
+  local network
+  for network in "${joined_networks[@]}"; do
+    if ! is_on_network "$1" "$network"; then
+      add_change "network $network: none -> connected"
+    fi
+  done
+}
+
+# find_client_change RULES: adds to `changes` how they change `allow_from` on this host. Fails if they do not.
+find_client_change() {
+  local present desired
+  rules_file_of "$service"
+  if [[ ! -e $REPLY.old ]] && has_contents "$REPLY" "$1"; then
+    return 1
+  fi
+  present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
+  desired=$(describe_rules "$1")
+  [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"
+}
+
+# Adds to `changes` the differences between the desired firewall rules and those on this host.
+find_firewall_drift() {
+  local rules
+  find_service_rules
+  rules=$REPLY
+  rules_file_of "$service"
+  if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
+    find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
+  fi
+  find_access_drift
+}
+
+# has_loaded_rules RULES: tests whether the service's rules and that of the cluster's network are in effect.
+has_loaded_rules() {
+  local network=herd-$first_name
+  if is_listed default "${networks[@]}" && network_id_of "$network"; then
+    network_rules "$network"
+    has_contents "$firewall_directory/$first_name.rules" "$REPLY" && firewall_is_active
+  elif [[ -n $1 ]]; then
+    firewall_is_active
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/network/unreferenced.sh =================================================================================
+add_runtime_file service/network/unreferenced.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Reporting the connections that the service's container has tried, but that its source does not reference.
+import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
+import host/inventory host/isolation host/ownership service/container/settings
+
+readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
+
+# Reports each of them with the line that would allow it. Only root can read the kernel's tables.
+report_unreferenced_connections() {
+  local table ip port
+  local -a tables
+  [[ -n $is_isolated ]] || return 0
+  load_isolation
+  load_reported_addresses
+  mapfile -t tables < <(grep -osE 'herd-[0-9a-f]+-(tcp|udp)' "$firewall_directory/$first_name.$service.access.rules")
+  for table in "${tables[@]}"; do
+    # A line is "SECONDS_LEFT 0.0.0.0:0->ADDRESS:PORT ...". Source: dl_seq_real_show in Linux's xt_hashlimit.c.
+    while IFS=: read -r ip port; do
+      report_connection "${table##*-}" "$ip" "$port"
+    done < <(sort -rn "$system_root/proc/net/ipt_hashlimit/$table" 2>/dev/null |
+      sed -En "1,${max_reported_connections}s/.*->([0-9.]+:[0-9]+) .*/\\1/p" | sort -V)
+  done
+}
+
+# report_connection PROTOCOL ADDRESS PORT
+report_connection() {
+  local protocol=$1 ip=$2 port=$3 target=$2 hint='no service has this address'
+  if service_with_address "$ip" || service_on_host_port "$protocol" "$ip" "$port"; then
+    target=$REPLY
+    hint=${link_of[$target]:+links = [${link_of[$target]}]}
+  elif is_cluster_address "$ip"; then
+    hint="host_links = [$port]"
+  elif is_link_local "$ip" || [[ " ${reported_addresses[*]} " == *" $ip "* ]]; then
+    hint="host_links = [\"$ip:$port\"]"
+  fi
+  if [[ $protocol == udp ]]; then
+    port+=/udp
+  fi
+  report_note "$service" connection "$target:$port" "${hint:-it accepts no connections}"
+}
+
+# service_with_address ADDRESS: returns in REPLY the service whose container has this address now. Fails if none has.
+service_with_address() {
+  local id entry
+  inspect_containers "${!service_of[@]}" 2>/dev/null || true
+  for id in "${!service_of[@]}"; do
+    for entry in ${container[$id.networks]-}; do
+      if [[ ${container[$id.ip.${entry%=*}]} == "$1" ]]; then
+        REPLY=${service_of[$id]}
+        return 0
+      fi
+    done
+  done
+  return 1
+}
+
+# service_on_host_port PROTOCOL ADDRESS PORT: returns in REPLY the service that has this port of a host. Fails if none
+# has.
+service_on_host_port() {
+  local wanted=$1 ip=$2 port=$3 name protocol ports place
+  for name in "${!sockets_of[@]}"; do
+    [[ -n ${link_of[${name%:*}]-} ]] || continue
+    while read -r protocol ports place; do
+      if [[ $protocol == "$wanted" ]] && ((${ports%:*} <= port && port <= ${ports#*:})) && is_at "$ip" "$place"; then
+        REPLY=${name%:*}
+        return 0
+      fi
+    done <<<"${sockets_of[$name]}"
+  done
+  return 1
+}
+
+# is_at ADDRESS PLACE: tests whether a PLACE of a destination includes an address of a host.
+is_at() {
+  case $2 in
+    container:*) return 1 ;;
+    local:*) has_address "$1" && is_host_at "$host" "$2" ;;
+    *) is_in_blocks "$1" "$2" ;;
+  esac
+}
+
+# is_cluster_address ADDRESS
+is_cluster_address() { is_in_blocks "$1" "${isolated_blocks[@]}" || has_address "$1"; }
+END_OF_RUNTIME_FILE
+
+# ==== service/outcomes.sh =============================================================================================
+add_runtime_file service/outcomes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
+import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
+import service/container/completion service/container/containers service/container/settings service/inputs/secrets
+import service/network/unreferenced service/volumes/contents service/volumes/mounts service/volumes/volumes
+
+readonly max_check_message_bytes=500
+
+check_message='' # why the last command of execute_check has failed
+
+# Runs all checks of the service. Its container, if it has one, must have been inspected.
+check_service_outcomes() {
+  local id=${id_of[$service]-}
+  check_volume_space
+  check_volume_contents
+  report_unreferenced_connections
+  if [[ -n $id ]] && has_completed "$id"; then # it may have outlasted its deployment
+    record_completion "$id"
+  fi
+  [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
+  check_mounts "$id"
+  declared_checks
+}
+
+# Checks the space of each volume that the service or the job writes to.
+check_volume_space() {
+  local i storage
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ -n ${volume[$i.is_writable]} ]] || continue
+    if [[ ${volume[$i.type]} != named ]]; then
+      check_space "$service" "$storage"
+    elif inspect_volumes "$storage"; then
+      check_space "$service" "${docker_volume[$storage.mountpoint]}"
+    fi
+  done
+}
+
+# run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
+run_check() {
+  execute_check "${@:2}" || true
+  if [[ $check_message == 'warning: '?* ]]; then
+    report_forecast "$service" "$1" '' "${check_message#warning: }"
+  else
+    report_check "$service" "$1" '' "$check_message"
+  fi
+}
+
+# Works like execute_check for the `drift_check`, and succeeds if there is none.
+run_drift_check() {
+  ((${#drift_check[@]} > 0)) || return 0
+  execute_check "${drift_check[@]}"
+}
+
+# execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
+execute_check() {
+  local seconds=$1 line status=0
+  check_message=''
+  run_in_container container_first_line "${id_of[$service]}" "$seconds" "${@:2}" || status=$?
+  line=$REPLY
+  if ((status == over_limit)); then
+    check_message="it was killed, or has not finished within $seconds s"
+  elif ((status != 0)); then
+    line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
+    check_message=${line::max_check_message_bytes}
+  fi
+  return "$status"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/print.sh ================================================================================================
+add_runtime_file service/print.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Printing the script's command for this host, in a form that can be pasted into a shell.
+import common/messages common/this_host docker/images host/isolation host/ownership service/container/definition
+import service/container/settings service/network/isolation service/network/network service/volumes/anonymous_volumes
+import service/volumes/volumes
+
+# Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
+print_command() {
+  local network
+  local -A kept_volumes=()
+  local -a words variables=() aliases
+  identify_host
+  at_host "$host" ||
+    die "$could_not_run" "this script does not apply to host $host; set HERD_HOST to one of ${hosts[*]}"
+  read_own_history
+  load_definition
+  load_volumes
+
+  find_secret_variables variables
+  read_kept_volumes kept_volumes
+  words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
+  anonymous_mount_flags kept_volumes words
+  guard_flags words
+  identity_flags words own
+  print_omissions "${variables[@]}"
+  print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$(print_image_to_run)" "${args[@]}"
+
+  [[ -z $is_isolated ]] || return 0
+  alias_flags aliases "${flags[@]}"
+  for network in "${joined_networks[@]:1}"; do
+    print_words 'docker network connect' ' ' "${aliases[@]}" "$network" "$service"
+  done
+}
+
+# Prints the ID of the image if this machine has the recorded build without its tag, and otherwise the reference.
+print_image_to_run() {
+  local id tagged_id
+  # The subshells keep a user without access to Docker from ending the script.
+  if [[ -n $recorded_id ]] && id=$(find_local_image "$image" "$recorded_id" "$recorded_digest" && echo "$REPLY"); then
+    tagged_id=$(image_id_of "$image" && echo "$REPLY") || true
+    [[ $tagged_id == "$id" ]] || { echo "$id" && return; }
+  fi 2>/dev/null
+  echo "$image"
+}
+
+# find_secret_variables ARRAY_NAME: appends the names of the variables that are or contain secrets.
+find_secret_variables() {
+  local -n variable_names=$1
+  local entry
+  for entry in "${secret_env[@]}" "${assembled_env[@]}"; do
+    if [[ $entry != =* ]]; then
+      variable_names+=("${entry%%=*}")
+    fi
+  done
+}
+
+# read_kept_volumes ARRAY_NAME: fills an associative array with the anonymous volumes that the service keeps, by target.
+read_kept_volumes() {
+  local -n kept_at=$1
+  local -A recorded=()
+  local target
+  read_anonymous_record recorded
+  for target in "${!recorded[@]}"; do
+    if ! is_mount_point "$target"; then
+      kept_at["$target"]=${recorded[$target]}
+    fi
+  done
+}
+
+# print_omissions SECRET_VARIABLE...: prints comments about what the command lacks.
+print_omissions() {
+  if (($# > 0)); then
+    print_line "# Docker takes these secrets from your environment: $*"
+  fi
+  if ((${#assembled_args[@]} > 0)); then
+    # shellcheck disable=SC2016 # the `$` is literal
+    print_line '# Replace each ${secret:NAME} in the arguments with that secret.'
+  fi
+  if [[ -n $health_command ]]; then
+    print_line "# The Docker client cannot set this health check, which runs without a shell: $health_command"
+  fi
+}
+
+# print_words COMMAND SEPARATOR WORD...: prints a command, with each word quoted if it needs that.
+print_words() {
+  local text=$1 separator=$2 word
+  for word in "${@:3}"; do
+    if [[ $word == *[![:print:]]* ]]; then
+      printf -v word %q "$word"
+    elif [[ ! $word =~ ^[A-Za-z0-9_@%+=:,./-]+$ ]]; then
+      word=${word@Q}
+    fi
+    text+=$separator$word
+  done
+  printf '%s\n' "$text"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/recovery.sh =============================================================================================
+add_runtime_file service/recovery.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Recovering from a run that was killed, or that is waiting for other hosts, or has left its container on trial.
+#
+# A replacement passes through these states; see `replace` in up.sh. Each is recognized by the containers that exist:
+#
+#   SERVICE   .next   .prev
+#   old       new                 Remove the new one. Start the old one, if it was stopped for the replacement.
+#             new     old         Remove the new one, and restore the old one.
+#   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
+#                     old         A rollback was interrupted. Restore the old one.
+#
+# A surge container that is promoted takes the place of .next, but is never removed here, because it may have requests.
+import common/messages docker/containers docker/flush host/removal service/container/completion
+import service/container/containers service/container/limits service/container/options service/container/phase
+import service/container/settings service/inputs/inputs service/decision service/gate service/rollback service/surge
+
+# Tests whether `recover` has anything to do.
+was_interrupted() {
+  exists "$service.next" || exists "$service.prev" || is_adoption_unfinished || was_stopped_for_promotion
+}
+
+was_stopped_for_promotion() {
+  exists "$service" && ! exists "$service.prev" && has_promotable_surge && was_stopped_for_replacement
+}
+
+# Leaves either one container, or a new one on trial with `phase` set accordingly.
+recover() {
+  local had_previous_copies=''
+  if ! was_interrupted; then
+    if [[ ${options[trial]} == judge ]] && has_previous_copies; then
+      begin_phase restarting
+    fi
+    return 0
+  fi
+  if has_previous_copies; then
+    had_previous_copies=yes
+  fi
+
+  if exists "$service.next"; then
+    recover_unstarted
+  elif was_stopped_for_promotion; then
+    try_restore_previous recovery
+  fi
+  if exists "$service.prev"; then
+    recover_replacement
+  fi
+  if is_adoption_unfinished; then
+    recover_adoption
+  fi
+  flush_host
+
+  find_service_containers
+  if [[ -n $had_previous_copies ]]; then
+    find_inputs strict # restoring the copies may have changed the secrets that are read from them
+  fi
+}
+
+# Removes a new container that was never started.
+recover_unstarted() {
+  require_managed "$service.next"
+  if exists "$service" && ! exists "$service.prev" && was_stopped_for_replacement; then
+    try_restore_previous recovery
+  fi
+  log "recovering from an interrupted run: removing $service.next, which was never started"
+  remove_container --force "$service.next" || die "$failed" "cannot remove $service.next"
+}
+
+# A replacement sets the restart policy to `no` just before it stops a container.
+was_stopped_for_replacement() {
+  inspect_role "$service"
+  local id=$REPLY
+  is_managed "$id" && [[ ${container[$id.restart]} == no ]] || return 1
+  applied_setting "$id" restart
+  [[ $REPLY != no ]]
+}
+
+# can_resume ID: tests whether only the health check of an inspected new container remains.
+can_resume() {
+  is_managed "$1" && needs_no_replacement "$1" || return 1
+  [[ ${options[trial]} == judge ]] || is_running "$1" || has_completed "$1"
+}
+
+recover_replacement() {
+  local id=${id_of[$service]-}
+  require_managed "$service.prev"
+  if [[ -n $id ]]; then
+    require_managed "$service"
+    if can_resume "$id"; then
+      begin_phase replacing
+      return 0
+    fi
+    enter_gate "$id" || exit "$waiting" # it never passed a health check, but the quorum may depend on it
+    log "recovering from an interrupted run: removing the new container, which never passed a health check"
+    set_aside_failed || die "$failed" "cannot remove $service"
+  fi
+
+  log "recovering from an interrupted run: restoring $service.prev"
+  rename_container "$service.prev" "$service" || die "$failed" "cannot rename $service.prev"
+  find_service_containers
+  try_restore_previous recovery # now, so that the service runs even if the rest of this run fails
+  remove_set_aside "$id"
+}
+
+recover_adoption() {
+  local id=${id_of[$service]-}
+  begin_phase adopting
+  if [[ -n $id ]] && is_managed "$id"; then
+    inspect_role "$service"
+    if can_resume "$id"; then
+      return 0
+    fi
+    enter_gate "$id" || exit "$waiting" # the quorum may depend on it
+  fi
+  log "recovering from an interrupted adoption"
+  roll_back_adoption recovery
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/removal.sh ==============================================================================================
+add_runtime_file service/removal.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Removing a service from this host. Its data is always kept.
+import common/files common/messages common/paths common/this_host docker/containers host/inventory host/lifetimes
+import host/networks host/ownership host/removal host/timers service/container/containers service/container/definition
+import service/container/lock service/container/options service/container/settings service/network/network service/gate
+import common/flush docker/flush
+
+# Tests whether this host is one of `former_hosts`, and then sets `host`.
+is_former_host() {
+  local name
+  ((${#former_hosts[@]} > 0)) || return 1
+  identify_host
+  if at_host "$host"; then
+    return 1
+  fi
+  for name in "${former_hosts[@]}"; do
+    if [[ $host == "$name" || $host == "${name%%.*}" ]]; then
+      set_host "$name"
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Runs the script on a host that was removed from the service.
+former_host_main() {
+  set_log_prefix "$host $service"
+  require_ownership
+  read_service_containers
+  if ! exists "$service"; then
+    if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
+      rm -f -- "${path_of[roll]/<service>/$service}"            # a rejoin must pass the gate
+      release_claim "$service"
+    fi
+    log "this host was removed from the service and has no container"
+    return 0
+  fi
+
+  require_managed "$service"
+  case ${options[mode]} in
+    leave) leave_service ;;
+    plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
+    *)
+      log "this host was removed from the service but still has its container;" \
+        "run $(advice "core/$service.sh --leave" "\`herdc deploy --prune\`")"
+      report_waiting "this host was removed from the service but still has its container"
+      return "$waiting"
+      ;;
+  esac
+}
+
+# Implements --leave.
+leave_service() {
+  local id=${id_of[$service]}
+  local -a network
+  lock_service
+  at_host "${hosts[0]}" # this host is no longer in the table, and any other one has the names of the members
+  load_definition
+  gate_network_flags network
+  may_leave "$id" "$service" "${network[@]}" || return
+  remove_service_container "$id" "$service"
+  release_claim "$service"
+}
+
+# remove_service_container ID SERVICE: removes an inspected container, and prints where its data remains.
+remove_service_container() {
+  local id=$1 service_name=$2 name=${container[$1.name]} number sources
+  sources=$(for number in ${container[$id.all_mounts]}; do
+    printf '%s\n' "${container[$id.mount.$number.source]}"
+  done | grep . | sort | paste -sd ' ') || true
+
+  rm -f -- "${path_of[roll]/<service>/$service_name}" # the gate has forgotten this host
+  change_container update --restart=no "$name" || die "$failed" "failed to update container $name"
+  change_container stop "$name" || die "$failed" "failed to stop $name"
+  remove_container "$name" || die "$failed" "failed to remove $name"
+  if [[ $name == "$service_name" || $name == "$service_name.surge" ]]; then # a leftover container owns no rules
+    drop_rules_of "$name" || die "$failed" "removed $name, but not its firewall rules"
+  fi
+  remove_unused_networks || die "$failed" "removed $name, but not its network"
+  flush_host
+  print_line "$host $name: removed; data is kept${sources:+ in $sources}"
+}
+
+# release_claim SERVICE: once its last container is gone, deletes the files of a service, and frees its name for other
+# deployments. The data keeps its owner.
+release_claim() {
+  local name=$1 id
+  require_inventory
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} != "$name" ]] || return 0
+  done
+  remove_timer "$name" # the container may have been removed manually
+  drop_rules_of "$name" || die "$failed" "failed to unload the firewall rules of $name"
+  release_images "$name"
+  remove_files service "$name"
+  flush_host_files
+}
+
+# release_images SERVICE: records that this deployment has run the service's images. On a host with several deployments,
+# images/gc.sh would otherwise keep them, as those of a neighbor.
+release_images() {
+  local file=${path_of[images]/<service>/$1} ids
+  [[ -f $file ]] || return 0
+  ids=$(print_files "$file" "${path_of[former_images]}" | sort --unique)
+  write_durably "${path_of[former_images]}" 0644 "$ids" || # a removal must be able to free a full disk
+    log_error "cannot write ${path_of[former_images]}: a cleanup may keep the images of $1"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/reports.sh ==============================================================================================
+add_runtime_file service/reports.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The report about a service or a job; see docs/reference/host-reports.md.
+import common/report docker/containers docker/images service/container/changes service/container/containers
+import service/container/image service/container/settings service/inputs/reload service/volumes/data_guards
+
+missing_images=() # the references of the service's images that this host lacks
+
+# report_process ID: adds the members about the process of an inspected container.
+report_process() {
+  if is_running "$1"; then
+    report_flag running
+  fi
+  report_string restart_count "${container[$1.restarts]#0}"
+}
+
+report_missing_images() {
+  missing_images=()
+  for_each_image note_missing_image
+  if ((${#missing_images[@]} > 0)); then
+    report_flag needs_image
+    report_list missing_images "${missing_images[@]}"
+  fi
+}
+
+# note_missing_image REFERENCE ID DIGEST ARCHITECTURE
+note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
+
+# print_service_report ACTION: prints the line, with the members that have been added so far.
+print_service_report() {
+  report_string action "${1/adopt/replace}"
+  report_list changes "${changes[@]}"
+  report_list abandons "${abandoned[@]}"
+  report_list notes "${manual_steps[@]}"
+  print_report service "$service"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/rollback.sh =============================================================================================
+add_runtime_file service/rollback.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
+import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
+import service/container/containers service/container/limits service/container/options service/container/phase
+import service/container/settings service/inputs/copies service/inputs/inputs service/inputs/reload service/create
+import service/gate service/health service/surge
+
+# abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
+abort() {
+  local reason=$1 status=${2:-$failed}
+  trap '' INT TERM HUP
+  trap - EXIT
+  set +e # attempt every remaining step, even if one fails
+  log_error "$reason"
+  if ! wait_for_docker; then
+    if has_two_containers; then
+      die "$failed" "$service IS NOT RUNNING on $host; $run_again when Docker responds"
+    fi
+    die "$failed" "$service may not be running on $host; $run_again when Docker responds"
+  fi
+
+  read_service_containers # the failed command may have taken effect
+  if exists "$service" && [[ $reason != interrupted ]]; then
+    show_log "$service"
+  fi
+  if exists "$service.next"; then
+    remove_container --force "$service.next"
+  fi
+  undo_phase "$reason"
+  if [[ ${options[adopt]} == yes ]]; then # with --adopt=any, the deployment restores the whole project
+    end_adoptions restore
+  fi
+
+  if [[ $reason == interrupted ]]; then
+    leave_gate back
+  else
+    leave_gate failed
+  fi
+  (flush_host) # its failure must not change the status
+  exit "$status"
+}
+
+# abort_on_exit STATUS: the EXIT trap. Rolls back after an unexpected exit, such as on a full disk. Status 3 leaves a
+# consistent state.
+abort_on_exit() {
+  if [[ $1 != "$waiting" && $phase != unchanged ]]; then
+    abort "a command failed"
+  fi
+}
+
+# undo_phase REASON
+undo_phase() {
+  local has_wrong_files=''
+  [[ $phase != unchanged && $phase != approved ]] || return 0
+  restore_inputs || has_wrong_files=yes
+  if ! has_two_containers; then
+    restore_settings "${id_of[$service]-}" || log_error "failed to restore these settings of $service"
+  fi
+  case $phase in
+    starting | restarting)
+      if has_inputs; then
+        change_container restart "$service"
+      fi
+      ;;
+    reloading)
+      if [[ -n $has_wrong_files ]]; then
+        log_error "$service was not reloaded with the previous files; $run_again"
+      elif reload_service; then
+        log "reloaded with the previous files"
+      else
+        log_error "could not verify that the service reloaded the previous files"
+      fi
+      ;;
+    replacing) roll_back_replacement "$1" ;;
+    adopting) roll_back_adoption "$1" ;;
+  esac
+}
+
+# --- Replacements ---
+
+# roll_back_replacement REASON
+roll_back_replacement() {
+  local reason=$1 new_id=''
+  log_error "rolling back to the previous container"
+  if exists "$service.prev"; then
+    if exists "$service"; then
+      new_id=${id_of[$service]}
+      demote "$new_id" || set_aside_failed
+    fi
+    rename_container "$service.prev" "$service"
+  fi
+
+  read_service_containers
+  if exists "$service"; then
+    try_restore_previous "$reason"
+  else
+    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; $run_again"
+  fi
+
+  if [[ $reason == interrupted ]]; then
+    remove_set_aside "$new_id"
+  elif is_set_aside "$new_id"; then
+    keep_log "$service.failed"
+    log_error "the new container is kept as $service.failed"
+  fi
+}
+
+# Stops the new container, and frees the service's name by renaming it to SERVICE.failed. Removing it now would prolong
+# the outage, because its log is read first. Fails if it still has the name.
+set_aside_failed() {
+  change_container update --restart=no "$service" || true
+  change_container stop "$service" || true
+  if exists "$service.failed"; then
+    remove_container --force "$service.failed" || true
+  fi
+  # The first update fails if the container crashes during it. It would then start with dockerd, and take the ports.
+  { change_container update --restart=no "$service" && rename_container "$service" "$service.failed"; } ||
+    remove_container --force "$service"
+}
+
+# is_set_aside ID: tests whether a container is SERVICE.failed. ID may be empty.
+is_set_aside() { [[ -n $1 && ${container_named[$service.failed]-} == "$1" ]]; }
+
+# remove_set_aside ID: removes a container if it is SERVICE.failed. If that fails, the next replacement does.
+remove_set_aside() {
+  if is_set_aside "$1"; then
+    remove_container --force "$service.failed" || true
+  fi
+}
+
+# try_restore_previous REASON: restores the files and the restart policy of the previous container, which has its name
+# back, and starts it. A failure is only logged. REASON is that of `abort`, or `recovery`.
+try_restore_previous() {
+  require_managed "$service"
+  applied_setting "$REPLY" restart
+  local policy=${REPLY:-always}
+  restore_inputs || log_error "the previous container does not have all its previous files; $run_again"
+  change_container update --restart="$policy" "$service" || true
+  if is_finished; then
+    log "the previous container is back; it had completed"
+  elif start_again "$1"; then
+    log "the previous container is running again"
+  else
+    log_error "failed to start the previous container (see Docker's error above): $service IS NOT RUNNING on $host"
+  fi
+}
+
+# Tests whether the container that has the service's name again had run to its end, so that it must not run twice.
+is_finished() {
+  local id=${container_named[$service]-}
+  [[ -n $id ]] && inspect_containers "$id" && has_finished "$id"
+}
+
+# start_again REASON: starts the container. After a signal, a stop may still be in progress and has to finish first.
+start_again() {
+  if [[ $1 == interrupted ]]; then
+    change_container stop "$service"
+  fi
+  start_container "$service"
+}
+
+# --- Adoptions ---
+
+# roll_back_adoption REASON
+roll_back_adoption() {
+  local new_id=''
+  log_error "rolling back to the unmanaged container"
+  if exists "$service.pre-herd"; then
+    if exists "$service"; then
+      new_id=${id_of[$service]}
+      set_aside_failed
+    fi
+    rename_container "$service.pre-herd" "$service"
+  fi
+
+  adopted_restart_policy
+  change_container update --restart="$REPLY" "$service"
+  is_finished || start_again "$1" ||
+    log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
+  end_adoption
+  remove_set_aside "$new_id"
+}
+END_OF_RUNTIME_FILE
+
 # ==== service/send_request.pl =========================================================================================
 add_runtime_file service/send_request.pl <<'END_OF_RUNTIME_FILE'
 # send_request.pl HTTP|TCP ADDRESS PORT TIMEOUT_MS HOST PATH: sends one health check. If it fails, prints the reason.
@@ -5699,118 +5070,15 @@ $line =~ s/\r?\n.*|\0//gs;
 $line =~ m{\AHTTP/1\.[01] [23][0-9][0-9]} or fail("GET $path returned \"$line\"");
 END_OF_RUNTIME_FILE
 
-# ==== service/settings.sh =============================================================================================
-add_runtime_file service/settings.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# The values and the functions that the script of a service or a job provides, with their defaults.
-
-service=''        # the name of the service and of its container
-job=''            # once, scheduled or manual; empty for a service
-hosts=()          # the hosts that run it
-former_hosts=()   # the hosts that were removed from it
-ready_port=''     # the port that accepts connections once the service is up; may be empty
-settle_seconds=3  # the uptime after which a container without a health check counts as healthy
-shares_volumes='' # `yes` if its surge container may write to the same volumes
-completes=''      # `yes` if it runs once, so that it may exit with status 0
-networks=()       # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
-init_env=()       # the variables that the image reads only when it initializes its data
-
-guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
-
-# "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
-external_init_env=()
-
-# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
-data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
-password_change='' # the command in the container that changes a password
-
-# "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
-# project. CONTAINER is a name or PROJECT/SERVICE.
-adopts=()
-
-# What herd.lock records about the image. Each may be empty.
-recorded_id=''
-recorded_digest=''
-recorded_ids='' # the IDs for all architectures, if the hosts have several
-
-# The configuration files.
-config_files=()     # files and directories/ below the generated directory; {host} stands for the host's name
-config_directory='' # their directory in the container; empty for the root directory
-config_mounts=('')  # the paths below config_directory that are mounted; by default the directory itself
-config_validate=()  # the command that validates the files in a temporary container
-config_verify=()    # the command that verifies a reload in the running container
-config_reload=''    # the signal that reloads the files
-
-# The secrets that are mounted as /run/secrets/NAME, and the source of each: a file on this host, or the empty string if
-# a deployment delivers it.
-secret_names=()
-secret_files=()
-startup_secrets=() # the names of those that `config_reload` does not reload
-
-declare -gA secret_setting=() # ${secret_setting[NAME.FIELD]} for the fields `mount_as`, `owner` and `mode`
-
-# secret_file NAME FIELD=VALUE...: sets those for a mounted secret.
-secret_file() {
-  local setting
-  for setting in "${@:2}"; do
-    secret_setting[$1.${setting%%=*}]=${setting#*=}
-  done
-}
-
-# The strings that contain secrets; see common/templates.sh.
-assembled_env=()   # names of variables
-assembled_args=()  # indices of arguments
-assembled_files=() # names of configuration files
-
-# The rolling-update gate; see gate.sh.
-gate=() # the command and its first arguments; empty if there is no gate
-gate_image=''
-gate_id=''
-gate_digest=''
-leader_check=() # the command that succeeds in the container of the leader; may be empty
-
-# `definition` sets these for the host that `at_host` has selected.
-run_command=()      # `docker run`, flags of the form --NAME=VALUE, the image, and its arguments
-health_command=''   # a health check without a shell, as a JSON array; see docker/exec_check.sh
-host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts; see names.sh
-linked_services=()  # the services whose names the container resolves, with or without such an entry
-host_name_groups=() # the groups in hosts.conf whose hosts are added to those
-secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
-secret_env_files=() # their sources, as in `secret_files`
-
-host_network_ports=() # FIRST[-LAST]/PROTOCOL for each port that it opens directly on the host
-definition() { :; }
-
-# Calls `directory` or `named_volume` for each volume; see volumes.sh.
-directories() { :; }
-
-# A script that has ports with `allow_from` defines `restrictions`, which calls `restrict` for each; see network.sh.
-has_restrictions() { declare -F restrictions >/dev/null; }
-
-drift_check=() # its timeout in seconds, and then its command
-
-# Calls `run_check` for each entry of `checks`; see outcomes.sh.
-declared_checks() { :; }
-
-has_gate() { ((${#gate[@]} > 0)); }
-
-# set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.
-set_gate() {
-  gate_image=$1
-  gate_id=$2
-  gate_digest=$3
-  gate=("${@:4}")
-}
-END_OF_RUNTIME_FILE
-
 # ==== service/status.sh ===============================================================================================
 add_runtime_file service/status.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory service/contents
-import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
-import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
-import service/reports service/settings service/stop service/volumes
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
+import service/container/adoptable service/container/changes service/container/completion service/container/containers
+import service/container/options service/container/phase service/container/settings service/container/stop
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/blockers service/decision
+import service/gate service/health service/outcomes service/recovery service/reports
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -5953,50 +5221,6 @@ report_container() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/stop.sh =================================================================================================
-add_runtime_file service/stop.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
-# marker file makes every version of the service's script refuse to, until one is run with --start.
-import common/messages common/paths docker/containers host/records
-import service/containers service/lock service/options service/settings
-
-is_kept_stopped() { [[ -e ${path_of[kept_stopped]/<service>/$service} ]]; }
-
-# Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
-keep_stopped() {
-  local role
-  lock_service
-  read_service_containers
-  if ! exists "$service" && ! exists "$service.prev"; then
-    die "$could_not_run" "$service has no container on this host"
-  fi
-  write_record "${path_of[kept_stopped]/<service>/$service}"
-
-  for role in "${!id_of[@]}"; do # an unfinished update has several
-    is_managed "${id_of[$role]}" || continue
-    { change_container update --restart=no "${id_of[$role]}" && change_container stop "${id_of[$role]}"; } ||
-      die "$failed" "failed to stop $role"
-  done
-  log "stopped"
-}
-
-# Exits if the service must stay stopped. At boot, that is no failure.
-refuse_if_kept_stopped() {
-  local word
-  [[ -z ${options[start]} ]] && is_kept_stopped || return 0
-  if [[ -n ${HERD_BOOT-} ]]; then
-    log "skipped, because it was stopped on request"
-    exit "$converged"
-  fi
-  word=$(quoted "$service")
-  die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
-    "run \`herdc start $word\` or \`herdc deploy --start $word\`, or deploy other services with --only")"
-}
-
-forget_stop() { update_record "${path_of[kept_stopped]/<service>/$service}"; }
-END_OF_RUNTIME_FILE
-
 # ==== service/surge.sh ================================================================================================
 add_runtime_file service/surge.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -6009,9 +5233,10 @@ add_runtime_file service/surge.sh <<'END_OF_RUNTIME_FILE'
 # If it needs neither, it gets the label org.herdc.surge. The replacement then promotes it: it is renamed to SERVICE
 # while it runs, so the new version starts only once.
 import common/messages common/paths common/report common/this_host docker/containers docker/flush host/firewall
-import host/inventory host/ownership host/removal service/anonymous_volumes service/begin service/containers
-import service/copies service/create service/decision service/definition service/description service/health
-import service/lock service/names service/network service/options service/phase service/settings
+import host/inventory host/ownership host/removal service/container/containers service/container/definition
+import service/container/description service/container/lock service/container/options service/container/phase
+import service/container/settings service/inputs/copies service/network/names service/network/network
+import service/volumes/anonymous_volumes service/begin service/create service/decision service/health
 
 # The results of find_surge_flags.
 surge_flags=()
@@ -6207,132 +5432,18 @@ demote() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/unowned_volumes.sh ======================================================================================
-add_runtime_file service/unowned_volumes.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
-# cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
-import common/files common/messages common/paths host/data host/storage service/image
-
-readonly unowned_list=${path_of[unowned_volumes]}
-
-# note_unowned_volume STORAGE
-note_unowned_volume() {
-  { mkdir -p -- "${unowned_list%/*}" && printf '%s\n' "$1" >>"$unowned_list"; } ||
-    die "$failed" "cannot write $unowned_list"
-}
-
-# own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.
-own_noted_volume() {
-  local storage=$1 uid others
-  grep -qsxF -- "$storage" "$unowned_list" || return 0
-  if ! has_files "$storage"; then
-    uid=$(container_uid) || exit "$could_not_run"
-    directory_of "$storage"
-    chown -- "$uid:0" "$REPLY" || die "$failed" "cannot change the owner of $storage"
-  fi
-  others=$(grep -vxF -- "$storage" "$unowned_list") || true
-  write_durably "$unowned_list" 0644 "$others" || die "$failed" "cannot write $unowned_list"
-}
-END_OF_RUNTIME_FILE
-
-# ==== service/unreferenced.sh =========================================================================================
-add_runtime_file service/unreferenced.sh <<'END_OF_RUNTIME_FILE'
-# shellcheck shell=bash
-# Reporting the connections that the service's container has tried, but that its source does not reference.
-import common/blocks common/outcomes common/paths common/this_host docker/containers host/addresses host/firewall
-import host/inventory host/isolation host/ownership service/settings
-
-readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
-
-# Reports each of them with the line that would allow it. Only root can read the kernel's tables.
-report_unreferenced_connections() {
-  local table ip port
-  local -a tables
-  [[ -n $is_isolated ]] || return 0
-  load_isolation
-  load_reported_addresses
-  mapfile -t tables < <(grep -osE 'herd-[0-9a-f]+-(tcp|udp)' "$firewall_directory/$first_name.$service.access.rules")
-  for table in "${tables[@]}"; do
-    # A line is "SECONDS_LEFT 0.0.0.0:0->ADDRESS:PORT ...". Source: dl_seq_real_show in Linux's xt_hashlimit.c.
-    while IFS=: read -r ip port; do
-      report_connection "${table##*-}" "$ip" "$port"
-    done < <(sort -rn "$system_root/proc/net/ipt_hashlimit/$table" 2>/dev/null |
-      sed -En "1,${max_reported_connections}s/.*->([0-9.]+:[0-9]+) .*/\\1/p" | sort -V)
-  done
-}
-
-# report_connection PROTOCOL ADDRESS PORT
-report_connection() {
-  local protocol=$1 ip=$2 port=$3 target=$2 hint='no service has this address'
-  if service_with_address "$ip" || service_on_host_port "$protocol" "$ip" "$port"; then
-    target=$REPLY
-    hint=${link_of[$target]:+links = [${link_of[$target]}]}
-  elif is_cluster_address "$ip"; then
-    hint="host_links = [$port]"
-  elif is_link_local "$ip" || [[ " ${reported_addresses[*]} " == *" $ip "* ]]; then
-    hint="host_links = [\"$ip:$port\"]"
-  fi
-  if [[ $protocol == udp ]]; then
-    port+=/udp
-  fi
-  report_note "$service" connection "$target:$port" "${hint:-it accepts no connections}"
-}
-
-# service_with_address ADDRESS: returns in REPLY the service whose container has this address now. Fails if none has.
-service_with_address() {
-  local id entry
-  inspect_containers "${!service_of[@]}" 2>/dev/null || true
-  for id in "${!service_of[@]}"; do
-    for entry in ${container[$id.networks]-}; do
-      if [[ ${container[$id.ip.${entry%=*}]} == "$1" ]]; then
-        REPLY=${service_of[$id]}
-        return 0
-      fi
-    done
-  done
-  return 1
-}
-
-# service_on_host_port PROTOCOL ADDRESS PORT: returns in REPLY the service that has this port of a host. Fails if none
-# has.
-service_on_host_port() {
-  local wanted=$1 ip=$2 port=$3 name protocol ports place
-  for name in "${!sockets_of[@]}"; do
-    [[ -n ${link_of[${name%:*}]-} ]] || continue
-    while read -r protocol ports place; do
-      if [[ $protocol == "$wanted" ]] && ((${ports%:*} <= port && port <= ${ports#*:})) && is_at "$ip" "$place"; then
-        REPLY=${name%:*}
-        return 0
-      fi
-    done <<<"${sockets_of[$name]}"
-  done
-  return 1
-}
-
-# is_at ADDRESS PLACE: tests whether a PLACE of a destination includes an address of a host.
-is_at() {
-  case $2 in
-    container:*) return 1 ;;
-    local:*) has_address "$1" && is_host_at "$host" "$2" ;;
-    *) is_in_blocks "$1" "$2" ;;
-  esac
-}
-
-# is_cluster_address ADDRESS
-is_cluster_address() { is_in_blocks "$1" "${isolated_blocks[@]}" || has_address "$1"; }
-END_OF_RUNTIME_FILE
-
 # ==== service/up.sh ===================================================================================================
 add_runtime_file service/up.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
 import common/messages common/paths common/report common/waiting docker/containers docker/flush host/adoptions
-import host/removal host/timers service/contents
-import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
-import service/decision service/definition service/gate service/health service/image service/inputs service/limits
-import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
-import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
+import host/removal host/timers service/container/containers service/container/definition service/container/image
+import service/container/limits service/container/options service/container/peers service/container/phase
+import service/container/settings service/container/stop service/inputs/copies service/inputs/inputs
+import service/inputs/reload service/network/names service/network/network service/volumes/anonymous_volumes
+import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/begin service/create
+import service/decision service/gate service/health service/outcomes service/recovery service/reports service/rollback
+import service/surge
 
 up() {
   if has_gate; then
@@ -6641,6 +5752,7 @@ commit_action() {
   record_applied_settings "$id" || log_error "cannot write to ${path_of[state]%/*}"
   record_volumes rename
   record_anonymous_volumes "$id"
+  record_data_versions "$id"
   record_volume_contents
   if [[ $committed != keep:unchanged ]]; then
     flush_action "$id"
@@ -6667,15 +5779,998 @@ remove_previous() {
 }
 END_OF_RUNTIME_FILE
 
-# ==== service/volumes.sh ==============================================================================================
-add_runtime_file service/volumes.sh <<'END_OF_RUNTIME_FILE'
+# ==== service/volumes/anonymous_volumes.sh ============================================================================
+add_runtime_file service/volumes/anonymous_volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Keeping the data that the source does not declare.
+#
+# Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
+# keeps those of its first container instead. They are recorded, because that container may be removed.
+import common/messages common/paths docker/containers docker/volumes host/records host/volume_states
+import service/container/adoptable service/container/containers service/container/definition service/container/options
+import service/container/phase service/container/settings
+
+# The results of find_anonymous_volumes, by the path in the container.
+declare -gA anonymous_volumes=() # the name of each volume that the next container receives
+declare -gA covered_volumes=()   # the directory of each volume that it does not receive, because it has a mount there
+
+# Sets the variables above. Exits if a volume has been deleted.
+find_anonymous_volumes() {
+  local role=$service target name
+  local -A names=() directories=()
+  anonymous_volumes=() covered_volumes=()
+  if exists "$service.prev"; then
+    role=$service.prev
+  elif ! exists "$service" && is_adoption_unfinished; then
+    role=$service.pre-herd
+  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $may_adopt ]] && ! is_adoption_unfinished; then
+    return 0 # `decide` refuses it
+  fi
+
+  read_volume_states
+  if exists "$role"; then
+    inspect_role "$role"
+    read_anonymous_mounts "$REPLY" names directories
+  else
+    read_anonymous_record names
+  fi
+  for target in "${!names[@]}"; do
+    name=${names[$target]}
+    if [[ -z ${directories[$target]-} ]] && inspect_volumes "$name"; then
+      directories[$target]=${docker_volume[$name.mountpoint]}
+    fi
+    sort_anonymous_volume "$target" "$name" "${directories[$target]-}"
+  done
+}
+
+# sort_anonymous_volume TARGET NAME DIRECTORY: DIRECTORY is empty if the volume no longer exists.
+sort_anonymous_volume() {
+  local target=$1 name=$2 directory=$3
+  if is_mount_point "$target"; then
+    if [[ -n $directory ]] && ! has_state "$name" old; then
+      covered_volumes[$target]=$directory
+    fi
+  elif [[ -n $directory ]]; then
+    anonymous_volumes[$target]=$name
+  elif ! is_given_up "$name"; then
+    die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
+      "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
+  fi
+}
+
+# read_anonymous_mounts ID NAMES DIRECTORIES: fills two associative arrays, by target, from an inspected container.
+read_anonymous_mounts() {
+  local id=$1 number target
+  local -n name_at=$2 directory_at=$3
+  for number in ${container[$id.mounts]}; do
+    is_anonymous "${container[$id.mount.$number.volume]}" || continue
+    target=${container[$id.mount.$number.target]}
+    name_at["$target"]=${container[$id.mount.$number.volume]}
+    directory_at["$target"]=${container[$id.mount.$number.source]}
+  done
+}
+
+# read_anonymous_record NAMES [SERVICE]: fills an associative array, by target, from the record.
+read_anonymous_record() {
+  local -n recorded_at=$1
+  local file=${path_of[anonymous_volumes]/<service>/${2:-$service}} name target
+  [[ -f $file ]] || return 0
+  while read -r name target; do
+    if ! is_anonymous "$name" || [[ -z $target ]]; then
+      continue
+    fi
+    recorded_at["$target"]=$name
+  done <"$file"
+}
+
+# anonymous_mount_flags VOLUMES FLAGS: appends to the array FLAGS a flag for each element of the associative array
+# VOLUMES. The target is a quoted field of CSV.
+anonymous_mount_flags() {
+  local -n volume_at=$1 mount_flags=$2
+  local target
+  for target in "${!volume_at[@]}"; do
+    mount_flags+=("--mount=type=volume,source=${volume_at[$target]},\"target=${target//\"/\"\"}\"")
+  done
+}
+
+# record_anonymous_volumes ID: records the volumes of the service's inspected container, once it is certain to stay.
+record_anonymous_volumes() {
+  local -A names=() directories=()
+  read_anonymous_mounts "$1" names directories
+  write_anonymous_record names
+}
+
+# write_anonymous_record NAMES: replaces the record with an associative array, by target.
+write_anonymous_record() {
+  local -n volume_names=$1
+  local target
+  local -a lines=()
+  for target in "${!volume_names[@]}"; do
+    # The image chooses the path. With a line break, it could add an entry for the volume of another service.
+    [[ $target != *$'\n'* ]] || continue
+    lines+=("${volume_names[$target]} $target")
+  done
+  update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/contents.sh =====================================================================================
+add_runtime_file service/volumes/contents.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Noticing that a volume of the service or the job was emptied. host/contents.sh has the records.
+import common/lists common/messages common/outcomes common/paths common/report common/this_host docker/containers
+import host/contents host/data service/container/changes service/container/containers service/container/options
+import service/container/settings service/volumes/volumes
+
+# is_recorded_volume INDEX: tests for a directory or a Docker volume with data, whose record this script keeps. A job
+# leaves that to a service that writes to it.
+is_recorded_volume() {
+  local i=$1
+  [[ ${volume[$i.name]} != - && -n ${volume[$i.is_writable]} && ${volume[$i.type]} =~ ^(directory|named)$ ]] || return 1
+  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+}
+
+# record_volume INDEX: updates the record of a volume, and sets `contents`.
+record_volume() {
+  local i=$1 kind=single
+  if [[ -n ${volume[$i.is_transient]} ]]; then
+    kind=transient
+  elif [[ -n ${volume[$i.is_replicated]} ]] && ((${#hosts[@]} > 1)); then
+    kind=replicated
+  fi
+  record_contents "${volume_storage[i]}" "${volume[$i.name]}" "$kind"
+}
+
+# Updates the records of all volumes.
+record_volume_contents() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_recorded_volume "$i"; then
+      record_volume "$i"
+    fi
+  done
+}
+
+# is_emptied_volume INDEX: tests whether a volume that is not transient was emptied. Changes nothing.
+is_emptied_volume() { [[ -z ${volume[$1.is_transient]} ]] && was_emptied "${volume_storage[$1]}"; }
+
+# Reports the check `data` for each volume that the service has written to, and updates its record.
+check_volume_contents() {
+  local i message
+  [[ -O ${path_of[records]} ]] || return 0 # only root can read the volumes and their records
+  for i in "${!volume_storage[@]}"; do
+    { is_recorded_volume "$i" && recorded_volume_name "$service" "${volume_storage[i]}"; } || continue
+    record_volume "$i"
+    message=''
+    if [[ ${contents[state]} == emptied ]]; then
+      message=$(describe_loss "${volume[$i.name]}" "${volume_storage[i]}")
+    fi
+    report_check "$service" data "${volume_storage[i]}" "$message"
+  done
+}
+
+# describe_loss NAME STORAGE: prints what has happened to a volume, and what to do.
+describe_loss() {
+  local name=$1 storage=$2
+  echo "volume $name has lost nearly all files or bytes that it had in $storage; run" \
+    "\`herdc deploy --restore $(quoted "$name")\`, or accept that with" \
+    "\`$(advice '' 'herdc deploy ')$(quoted "--init-volume=$host:$name")\`." \
+    "For a cache or a spool, set \`transient = true\`"
+}
+
+# has_lost_every_file INDEX
+has_lost_every_file() { is_recorded_volume "$1" && ! has_files "${volume_storage[$1]}" && is_emptied_volume "$1"; }
+
+# Exits if a service is not running, and a volume that had files is empty, because a database would start from scratch.
+require_filled_volumes() {
+  local id=${container_named[$service]-} i storage
+  [[ -z $job ]] || return 0
+  if [[ -n $id ]] && is_running "$id"; then
+    return 0
+  fi
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    if has_lost_every_file "$i" && ! is_given_up "$storage"; then
+      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed. Run" \
+        "\`herdc deploy --restore $(quoted "${volume[$i.name]}")\`, or use $(init_option "$storage")" \
+        "to start $service with an empty volume"
+    fi
+  done
+}
+
+# --- Accepting a loss ---
+
+# is_accepted_loss INDEX: tests whether --init-volume names a volume that was emptied.
+is_accepted_loss() { is_recorded_volume "$1" && is_given_up "${volume_storage[$1]}" && is_emptied_volume "$1"; }
+
+# Adds the losses that accept_losses would accept to `changes`.
+find_accepted_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      add_change "the loss of the files of volume ${volume[$i.name]} is accepted"
+    fi
+  done
+}
+
+# Starts a new record for each emptied volume that --init-volume names.
+accept_losses() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if is_accepted_loss "$i"; then
+      restart_record "${volume_storage[i]}"
+      log "accepted the loss of the files of volume ${volume[$i.name]}"
+    fi
+  done
+}
+
+# --- Restoring ---
+
+# Adds the emptied volumes of --restoring to the report. A restore may replace their new files.
+report_emptied_volumes() {
+  local i
+  local -a names=()
+  for i in "${!volume_storage[@]}"; do
+    if is_listed "${volume_storage[i]}" "${restored_storage[@]}" && is_recorded_volume "$i" &&
+      is_emptied_volume "$i"; then
+      names+=("${volume[$i.name]}")
+    fi
+  done
+  report_list emptied "${names[@]}"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/data_guards.sh ==================================================================================
+add_runtime_file service/volumes/data_guards.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Refusing to start a container without its data, or on data that it would damage.
+import common/lists common/messages common/paths docker/containers docker/images docker/volumes host/data host/inventory
+import host/records host/removal host/storage host/volume_states service/container/containers
+import service/container/definition service/container/description service/container/image service/container/options
+import service/container/settings service/inputs/inputs service/inputs/secrets service/volumes/anonymous_volumes
+import service/volumes/contents service/volumes/markers service/volumes/volumes
+
+abandoned=() # the volumes whose data the new container would not have
+
+# Checks the volumes of a service, and sets `abandoned`. Changes nothing.
+check_volumes() {
+  check_declared_volumes
+  find_anonymous_volumes
+  find_covered_data
+  find_unmounted_data
+}
+
+# Exits if the new container would not have the service's data. The volumes must have been checked.
+require_kept_data() {
+  require_valid_copies
+  require_declared_data
+  [[ -z ${options[moving]} ]] || return 0
+  if ((${#abandoned[@]} > 0)); then
+    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
+      "Take it along with \`herdc deploy --move\`, or use $(quoted "${abandoned[@]/#/--allow-data-change=}")"
+  fi
+  require_filled_volumes
+}
+
+# --- Volumes that are moving ---
+
+# Exits unless each volume of the service is the valid copy of its data. With --moving, a job may fill a volume, and a
+# dry run assumes that the move succeeds.
+require_valid_copies() {
+  local storage marked
+  local -a accepted=(restored)
+  case ${options[mode]}:${options[moving]}:${job:+job} in
+    plan:yes:*) return 0 ;;
+    test:*) accepted+=(complete) ;;
+    *:yes:job) accepted+=(incoming complete frozen) ;;
+  esac
+
+  read_volume_states
+  for storage in "${volume_storage[@]}" "${anonymous_volumes[@]}"; do
+    if ! is_listed frozen "${accepted[@]}" && is_frozen "$storage"; then
+      die "$could_not_run" "a deployment is moving the data in $storage"
+    fi
+    for marked in "${marked_storage[@]}"; do
+      if ! has_state "$marked" "${accepted[@]}" && is_part_of "$storage" "$marked"; then
+        die_of_state "$marked"
+      fi
+    done
+  done
+}
+
+# Exits if the source declares a move or a restore to a volume that is new here. Only herdc sees the other hosts,
+# so only it can fill that volume, or know that there is nothing to move.
+require_declared_data() {
+  local i storage
+  [[ -z $is_run_by_herdc && -z ${HERD_BOOT-} ]] || return 0 # a boot starts only what has been deployed
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
+    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service" || has_files "$storage"; }; then
+      continue
+    fi
+    die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]} to $storage;" \
+      "nothing was changed. Run \`herdc deploy\`, or put the data in place and write \`data = \"leave\"\`"
+  done
+}
+
+# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
+# `abandoned` itself.
+require_data_in_place() {
+  [[ -z $is_run_by_herdc ]] || return 0
+  require_valid_copies
+  require_declared_data
+  require_filled_volumes
+}
+
+# die_of_state STORAGE: explains why the service cannot use a volume.
+die_of_state() {
+  local storage=$1 name=${state_of[$1.name]}
+  if has_state "$storage" old; then
+    die "$could_not_run" "$storage is an old copy of volume $name, whose data has moved to" \
+      "${state_of[$storage.peer_storage]} on ${state_of[$storage.peers]}; nothing was changed. Use the current source"
+  fi
+  die "$could_not_run" "the move or the restore of volume $name to $storage is unfinished; nothing was changed." \
+    "Repeat that command"
+}
+
+# Removes those containers of the service that mount an old copy, so that no rollback can start them.
+remove_outdated_containers() {
+  local role storage
+  for role in "${!id_of[@]}"; do
+    for storage in "${marked_storage[@]}"; do
+      if has_state "$storage" old && is_managed "${id_of[$role]}" && mounts_any "${id_of[$role]}" "$storage"; then
+        remove_container --force "${container[${id_of[$role]}.name]}" || die "$failed" "cannot remove $role"
+        break
+      fi
+    done
+  done
+  find_service_containers
+}
+
+# --- Abandoned volumes ---
+
+# abandon VOLUME: adds a volume to `abandoned`, unless the user has allowed that.
+abandon() {
+  if ! is_listed "$1" "${allowed_volumes[@]}" "${abandoned[@]}"; then
+    abandoned+=("$1")
+  fi
+}
+
+# Finds the anonymous volumes with data at whose paths the new container has other mounts. Their name is that path.
+find_covered_data() {
+  local target
+  for target in "${!covered_volumes[@]}"; do
+    if ! is_listed "$target" "${dropped_mounts[@]}" && has_files "${covered_volumes[$target]}"; then
+      abandon "$target"
+    fi
+  done
+}
+
+# Finds the data that the present container writes to, and that the new one would not have at the same path.
+find_unmounted_data() {
+  local id number storage ours
+  find_replaced_container || return 0
+  id=$REPLY
+  read_volume_states
+  for number in ${container[$id.mounts]}; do
+    [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    mount_source "${container[$id.mount.$number.target]}"
+    ours=$REPLY
+    is_same_storage "$storage" "$ours" && continue
+    has_state "$storage" old && continue
+    is_listed "$storage" "${left_storage[@]}" && continue
+    if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
+      abandon "$REPLY"
+    fi
+  done
+}
+
+# Returns in REPLY the managed container whose mounts the new one must have. Fails if there is none, or if the service
+# already has a container with the desired definition: whatever that lacks, an earlier run has allowed.
+find_replaced_container() {
+  if exists "$service"; then
+    inspect_role "$service"
+    is_managed "$REPLY" && ! has_desired_definition "$REPLY" || return 1
+    exists "$service.prev" || return 0
+  fi
+  exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
+}
+
+# Exits if a new service may be a renamed one, whose anonymous volumes it would not receive. Does nothing while the
+# image is not on this host.
+require_no_former_name() {
+  local file former
+  [[ ! -e ${path_of[anonymous_volumes]/<service>/$service} && -z ${options[moving]} ]] || return 0
+  for file in "${path_of[anonymous_volumes]%/*}"/*; do
+    former=${file##*/}
+    if [[ ! -e $generated_directory/core/$former.sh ]]; then
+      require_no_anonymous_data "$former"
+    fi
+  done
+}
+
+# require_no_anonymous_data FORMER: exits if that service has data where this one would get a new anonymous volume.
+require_no_anonymous_data() {
+  local former=$1 target name
+  local -a targets
+  local -A names=()
+  mapfile -t targets <<<"${image_details[$image_id.volumes]-}"
+  read_anonymous_record names "$former"
+  for target in "${!names[@]}"; do
+    name=${names[$target]}
+    is_listed "$target" "${targets[@]%/}" || continue
+    if is_mount_point "$target" || is_listed "$name" "${allowed_volumes[@]}" || has_state "$name" old; then
+      continue
+    elif inspect_volumes "$name" && has_files "$name"; then
+      die "$could_not_run" "$service would start with an empty $target, where the former service $former has data in" \
+        "the Docker volume $name; nothing was changed. To rename $former, first move that data to a declared volume." \
+        "If $service does not need it, use $(quoted "--allow-data-change=$name")"
+    fi
+  done
+}
+
+# --- Other writers ---
+
+# running_strangers ARRAY_NAME: fills an array with the containers from outside the deployment that could write to the
+# service's volumes. It is empty if no volume is exclusive.
+running_strangers() {
+  local -n found_ids=$1
+  local id
+  local -a exclusive
+  found_ids=()
+  exclusive_storage exclusive
+  ((${#exclusive[@]} > 0)) || return 0
+  for id in "${container_ids[@]}"; do
+    if is_running_state "${container[$id.state]}" && [[ -z ${service_of[$id]-} ]]; then
+      found_ids+=("$id")
+    fi
+  done
+}
+
+# require_only_writer [ID...]: exits if a running container of someone else, other than the IDs, can write to a volume.
+# Two databases on one directory corrupt it, and their own lock files do not prevent that, because each container has
+# its own process IDs.
+require_only_writer() {
+  local id number
+  local -a strangers
+  running_strangers strangers
+  inspect_containers "${strangers[@]}" 2>/dev/null || true # a container may have ended in the meantime
+  for id in "${strangers[@]}"; do
+    if [[ ${container[$id.name]} != "$service" ]] && ! is_listed "$id" "$@"; then
+      for number in ${container[$id.mounts]-}; do
+        require_unshared_mount "$id" "$number"
+      done
+    fi
+  done
+}
+
+# require_unshared_mount ID NUMBER: exits if a writable mount of another container overlaps with an exclusive volume.
+require_unshared_mount() {
+  local name=${container[$1.name]} their_volume=${container[$1.mount.$2.volume]} theirs=${container[$1.mount.$2.source]}
+  local ours
+  local -a exclusive
+  [[ $theirs != / ]] || return 0 # a monitoring agent may mount the root directory
+  if [[ -n $theirs ]]; then
+    theirs=$(realpath --canonicalize-missing -- "$theirs")
+  fi
+
+  exclusive_storage exclusive
+  for ours in "${exclusive[@]}"; do
+    if [[ $ours == /* ]]; then
+      ours=$(realpath --canonicalize-missing -- "$ours")
+    fi
+    if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
+      die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
+        "$ours; nothing was changed. Stop that container, or replace it: run" \
+        "\`docker rename $(quoted "$name" "$service")\` and use $(adopt_option)." \
+        "If both may write there, set \`shared = true\` in the volume"
+    fi
+  done
+}
+
+# --- Data that another container has initialized ---
+
+# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
+# would initialize its data anyway, or if the user has allowed a change.
+find_initialized_container() {
+  local id number
+  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
+  inspect_role "$service"
+  id=$REPLY
+  for number in ${container[$id.mounts]}; do
+    mounted_storage "$id" "$number"
+    if has_files "$REPLY"; then
+      REPLY=$id
+      return 0
+    fi
+  done
+  return 1
+}
+
+# record_data_versions ID: records the `data_versions` of the service's inspected container, which may be removed.
+record_data_versions() {
+  local id=$1 name value
+  local -a lines=()
+  for name in "${data_versions[@]%% *}"; do
+    value=${container[$id.env.$name]-}
+    lines+=("$name ${value%%$'\n'*}")
+  done
+  update_record "${path_of[data_versions]/<service>/$service}" "${lines[@]}"
+}
+
+# read_data_versions ARRAY_NAME: fills an associative array, by variable, from the present container or else from the
+# record. Leaves it empty if there is no data, or if that container has the new image.
+read_data_versions() {
+  local -n version_in=$1
+  local file=${path_of[data_versions]/<service>/$service} id name value
+  if find_initialized_container; then
+    id=$REPLY
+    [[ ${container[$id.image]} != "$image_id" ]] || return 0
+    for name in "${data_versions[@]%% *}"; do
+      version_in["$name"]=${container[$id.env.$name]-}
+    done
+  elif [[ -f $file ]] && ! exists "$service" && has_filled_volume; then
+    while read -r name value; do
+      version_in["$name"]=$value
+    done <"$file"
+  fi
+}
+
+# Tests whether the new container would find files in a volume that it writes to.
+has_filled_volume() {
+  local storage
+  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
+    if has_files "$storage"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Exits if the new image differs in one of `data_versions` from the one that has written the data. Does nothing while
+# the image is not on this host.
+require_same_data_version() {
+  local entry name pattern subject present wanted
+  local -A written=()
+  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] || return 0
+  [[ -z ${options[allow_init_change]} ]] || return 0
+  read_data_versions written
+  ((${#written[@]} > 0)) || return 0
+  for entry in "${data_versions[@]}"; do
+    read -r name pattern subject <<<"$entry"
+    present=${written[$name]-} wanted=${image_details[$image_id.env.$name]-}
+    if ! have_same_match "$pattern" "$present" "$wanted"; then
+      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
+        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
+        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
+    fi
+  done
+}
+
+# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
+have_same_match() {
+  local pattern=$1 first='' second=''
+  if [[ $2 =~ $pattern ]]; then
+    first=${BASH_REMATCH[0]}
+  fi
+  if [[ $3 =~ $pattern ]]; then
+    second=${BASH_REMATCH[0]}
+  fi
+  [[ $first == "$second" ]]
+}
+
+# Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
+require_same_init_env() {
+  local id name wanted
+  ((${#init_env[@]} > 0)) && find_initialized_container || return 0
+  id=$REPLY
+  for name in "${init_env[@]}"; do
+    # An unmanaged container may have received the value in another way.
+    is_managed "$id" || [[ -n ${container[$id.env.$name]+set} ]] || continue
+    desired_variable "$id" "$name" || continue
+    wanted=$REPLY
+    if [[ ${container[$id.env.$name]-} != "$wanted" ]]; then
+      die_of_init_change "$name"
+    elif has_new_secret "$wanted"; then
+      die_of_init_change "the secret in $name"
+    elif any_copy_differs is_installed_config "$wanted"; then
+      die_of_init_change "the file in $name"
+    fi
+  done
+}
+
+# desired_variable ID NAME: returns in REPLY the value of a variable in the new container. Fails if it is unset. A
+# default of the new image counts only if the present container ID has the variable too.
+desired_variable() {
+  local id=$1 name=$2 i
+  if [[ -n ${secret_values[$name]+set} ]]; then
+    REPLY=${secret_values[$name]}
+    return 0
+  fi
+  for ((i = ${#flags[@]} - 1; i >= 0; --i)); do
+    if [[ ${flags[i]} == "--env=$name="* ]]; then
+      REPLY=${flags[i]#*=*=}
+      return 0
+    fi
+  done
+  [[ -n ${container[$id.env.$name]+set} && -n ${image_details[$image_id.env.$name]+set} ]] || return 1
+  REPLY=${image_details[$image_id.env.$name]}
+}
+
+# has_new_secret PATH: tests whether PATH in the container is a mounted secret that is about to change.
+has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_secret secrets "${1#/run/secrets/}"; }
+
+# is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
+is_installed_secret() {
+  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f ${path_of[$1]/<service>/$service}/$2 ]]
+}
+
+# is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
+# host has a copy of it.
+is_installed_config() {
+  local name=${input_names[$2]}
+  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" ]] &&
+    [[ -f ${path_of[config]/<service>/$service}/$name ]]
+}
+
+# die_of_init_change SUBJECT
+die_of_init_change() {
+  local step="make it with the program's own tools"
+  if [[ $1 == *PASSWORD* && -n $password_change ]]; then
+    step="run \`herdc exec $(quoted "$service") -- $password_change\`"
+  fi
+  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
+    "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
+    "$(name_init_option)"
+}
+
+name_init_option() {
+  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+  advice ' (--allow-init-change for this script)' ''
+}
+
+# require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
+# deployed DESCRIPTION, unless its location does too.
+require_same_external_init_env() {
+  local deployed=$1 entry name location
+  [[ -z ${options[allow_init_change]} && -n $deployed ]] || return 0
+  for entry in "${external_init_env[@]}"; do
+    read -r name location <<<"$entry"
+    if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
+      die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
+        "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+    fi
+  done
+}
+
+# has_new_value NAME DESCRIPTION: tests whether a variable differs from that in a description, or the secret that it
+# holds or names is about to change.
+has_new_value() {
+  local pattern="^([$]')?--(secret-)?env=$1=" present wanted
+  present=$(grep -E "$pattern" <<<"$2") || true
+  wanted=$(grep -E "$pattern" <<<"$desired_description") || true
+  if [[ $wanted != "$present" ]]; then
+    return 0
+  elif [[ $wanted == --secret-env=* ]]; then
+    any_copy_differs is_installed_secret env-secrets "${wanted#*=*=}"
+  else
+    has_new_secret "${wanted#*=*=}"
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/disk_guards.sh ==================================================================================
+add_runtime_file service/volumes/disk_guards.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Making Docker refuse a container whose disk is missing or is a different one.
+#
+# Docker starts containers without these scripts: at boot, after a crash, and for `docker start`. So each directory on a
+# data disk has a guard, a file that only this disk has, and its containers have a mount that fails without the file.
+#
+# The guard is .herd-volume.KEY, where KEY identifies the directory and the host. It is next to the directory, and is
+# the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
+# with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
+# view of the directory. Docker resolves a target inside the container, and cannot create it there.
+import common/files common/messages common/paths docker/containers host/ownership host/volume_files
+import service/container/options service/container/settings
+
+readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
+
+# The results of locate_guard.
+declare -gA guard=([key]='' [directory]='' [file]='' [is_inside]='')
+
+# locate_guard PATH: sets `guard` for a directory.
+locate_guard() {
+  local path=$1 owner_name owner_host digest
+  read -r owner_name owner_host _ <<<"${owner_history[0]}" # a take-over replaces no container
+  digest=$(sha256sum <<<"$owner_name $owner_host $path")
+  path=$(realpath --canonicalize-missing -- "$path")
+  guard=([key]=${digest:0:16} [directory]=${path%/*}/ [is_inside]='')
+  if mountpoint -q -- "$path"; then
+    guard[directory]=$path/
+    guard[is_inside]=yes
+  fi
+  guard[file]=${guard[directory]}.herd-volume.${guard[key]}
+}
+
+# was_guarded PATH: sets `guard`, and tests whether the directory has ever had it.
+was_guarded() { [[ -d $guard_index ]] && locate_guard "$1" && [[ -e $guard_index/${guard[key]} ]]; }
+
+# is_on_data_disk PATH: tests whether a directory exists, on a file system that the host can boot without.
+is_on_data_disk() {
+  local mount_point
+  [[ -d $1 ]] && mount_point=$(findmnt --noheadings --output TARGET --target "$1") || return 1
+  [[ $mount_point != / && $mount_point != "$(findmnt --noheadings --output TARGET --target "$state_root")" ]]
+}
+
+# needs_guard PATH: tests whether a directory should have a guard, and then sets `guard`.
+needs_guard() {
+  local path=$1
+  if was_guarded "$path"; then
+    return 0
+  fi
+  is_on_data_disk "$path" && locate_guard "$path" && [[ -w ${guard[directory]} ]] || return 1
+  # Docker copies the files and the owner from the image only to a named volume that is completely empty.
+  [[ -z ${guard[is_inside]} || -n $(find "${guard[directory]}" -mindepth 1 -print -quit) ]]
+}
+
+# require_guard PATH: exits if a directory has lost its guard.
+require_guard() {
+  local path=$1
+  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
+    die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
+      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
+  fi
+}
+
+# write_guard PATH: creates the guard of a checked directory, if it needs one.
+write_guard() {
+  local path=$1
+  needs_guard "$path" || return 0
+  if [[ -L ${guard[file]} || ! -f ${guard[file]} ]]; then
+    write_volume_file "${guard[directory]%/}" "${guard[file]##*/}" 'Containers do not start without this file.' ||
+      die "$could_not_run" "cannot write ${guard[file]}"
+  fi
+  if [[ ! -e $guard_index/${guard[key]} ]]; then
+    write_durably "$guard_index/${guard[key]}" 0644 "$path" || die "$could_not_run" "cannot write to $guard_index"
+  fi
+}
+
+# guard_mounts ARRAY_NAME: fills an associative array with the sources of the mounts for `guard`, by target.
+guard_mounts() {
+  local -n source_at=$1
+  local target=$guard_targets/${guard[key]}
+  source_at=(["$target"]=${guard[file]})
+  if [[ -n ${guard[is_inside]} ]]; then
+    source_at=(["$target"]=${guard[directory]%/} ["$target/${guard[file]##*/}"]=$guard_index/${guard[key]})
+  fi
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/markers.sh ======================================================================================
+add_runtime_file service/volumes/markers.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Checking and writing the markers of the service's directories, which host/markers.sh describes.
+import common/lists common/messages common/project common/this_host host/markers host/ownership host/volume_files
+import common/paths service/container/options service/container/settings
+
+# is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
+is_known_volume() {
+  local -a known
+  [[ -r ${path_of[known_volumes]/<service>/$service} ]] || return 1
+  mapfile -t known <"${path_of[known_volumes]/<service>/$service}"
+  is_listed "$1" "${known[@]}"
+}
+
+# remember_volume STORAGE
+remember_volume() {
+  if ! is_known_volume "$1"; then
+    mkdir -p -- "${path_of[known_volumes]%/*}"
+    printf '%s\n' "$1" >>"${path_of[known_volumes]/<service>/$service}"
+  fi
+}
+
+# find_other_writer PATH WRITERS: returns the service that a directory is marked for in REPLY. Fails if there is none,
+# or if it is in the comma-separated list WRITERS.
+find_other_writer() {
+  local path=$1 writers=$2
+  local -a markers
+  find_markers "$path" markers && read_marker "${markers[0]}" || return 1
+  read -r _ REPLY _ <<<"$REPLY"
+  [[ ,$writers, != *",$REPLY,"* ]]
+}
+
+# require_valid_marker PATH WRITERS VOLUME: exits unless a directory is new, or is marked for one of the WRITERS. VOLUME
+# is its name in the source, or `-`.
+require_valid_marker() {
+  local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
+  local start_empty="to start $service with an empty volume"
+  local -a markers
+  if ! find_markers "$path" markers; then
+    is_known_volume "$path" && ! may_be_empty "$path" || return 0
+    markers_of "$path" markers
+    die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
+      "not mounted or is a different one; nothing was changed. Mount it, or use $(init_option "$path") $start_empty"
+  elif ! read_marker "${markers[0]}"; then
+    die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
+      "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
+      "and write \`$deployment $service $host\` to the file"
+  fi
+
+  # Any earlier name of the deployment or the host counts, because a take-over does not touch the markers.
+  read -r marked_deployment marked_service marked_host <<<"$REPLY"
+  if [[ " ${owner_history[*]}" == *" $marked_deployment $marked_host "* ]]; then
+    is_ours=yes
+  fi
+  if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
+    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
+      "$marked_deployment; nothing was changed. To hand it over to $service, use $(quoted "--allow-data-change=$name")"
+  elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
+    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
+      "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
+      "or remove ${markers[*]} if the data is meant for $service on $host"
+  elif [[ ! -d $path ]] && ! may_be_empty "$path"; then
+    die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
+      "Restore it, or use $(init_option "$path") $start_empty"
+  fi
+}
+
+# write_markers PATH SERVICE GIVER: writes the markers, or updates them after a take-over. Those of a shared volume keep
+# naming the first service that used it, unless that is a GIVER.
+write_markers() {
+  local path=$1 writer=$2 giver=$3 file owner_name owner_host
+  local -a markers
+  read -r owner_name owner_host _ <<<"${owner_history[-1]}"
+  if [[ -z $giver ]] && find_markers "$path" markers && read_marker "${markers[0]}"; then
+    read -r _ writer _ <<<"$REPLY"
+  fi
+
+  mkdir -p -- "${path_of[disk_markers]}"
+  markers_of "$path" markers
+  for file in "${markers[@]}"; do
+    if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then
+      # A container must not be able to stop its own update by blocking the label.
+      write_volume_file "${file%/*}" "${file##*/}" "$owner_name $writer $owner_host" || [[ $file != "${markers[0]}" ]]
+    fi
+  done
+  remember_volume "$path"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/mounts.sh =======================================================================================
+add_runtime_file service/volumes/mounts.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The check `mount`: whether a running container has the directories that are at the paths of its volumes now.
+#
+# A container keeps the directory that it was started with, even if the host mounts or unmounts a disk there later.
+# Only the kernel is asked, so the image needs no program. Source: proc_pid_mountinfo(5).
+import common/lists common/outcomes common/paths docker/containers docker/volumes host/space service/container/settings
+import service/volumes/volumes
+
+readonly max_mounts=1000
+
+declare -gA mount_options=() # of the container's mounts and their file systems, by their paths below /proc/PID/root
+declare -gA file_id=()       # DEVICE:INODE, by path
+
+# check_mounts ID: checks each volume of an inspected, running container.
+check_mounts() {
+  local id=$1 process=$system_root/proc/${container[$1.pid]} number
+  local -A sources=()
+  for number in ${container[$id.all_mounts]}; do
+    if is_checked_mount "$id" "$number"; then
+      sources[$number]=${container[$id.mount.$number.source]}
+    fi
+  done
+  ((${#sources[@]} > 0)) && read_mount_options "$process" || return 0
+
+  if ! read_file_ids "${sources[@]}" "${!mount_options[@]}"; then
+    report_check "$service" mount '' "a disk of the container does not respond"
+  elif [[ -d $process/root/ ]]; then # the process may have exited in the meantime
+    for number in "${!sources[@]}"; do
+      check_mount "$id" "$number"
+    done
+  fi
+}
+
+# is_checked_mount ID NUMBER: tests for a declared directory or a local Docker volume. The directories of other drivers
+# need not be visible on the host, and a program replaces a file or a socket whenever it likes.
+is_checked_mount() {
+  local name=${container[$1.mount.$2.volume]} source=${container[$1.mount.$2.source]}
+  if [[ -n $name ]]; then
+    inspect_volumes "$name" && [[ ${docker_volume[$name.driver]} == local ]]
+  else
+    is_listed "$source" "${volume_storage[@]}" && [[ -d $source || ! -e $source ]]
+  fi
+}
+
+# read_mount_options PROCESS: sets `mount_options` from a directory of /proc. Fails if this user may not look into the
+# process, or if that has changed its root directory and therefore lists only some of its mounts.
+read_mount_options() {
+  local process=$1 target options rest
+  mount_options=()
+  [[ -d $process/root/ ]] || return 1
+  while read -r _ _ _ _ target options rest; do
+    printf -v target %b "${target//\\/\\0}" # a space is \040
+    mount_options["$process/root$target"]=,$options,${rest##* },
+  done < <(head -n "$max_mounts" -- "$process/mountinfo" 2>/dev/null)
+  [[ -n ${mount_options["$process/root/"]-} ]]
+}
+
+# read_file_ids PATH...: sets `file_id` for the paths that exist. Fails if a file system does not respond.
+read_file_ids() {
+  local entry status=0
+  file_id=()
+  while IFS= read -r -d '' entry; do
+    file_id[${entry#* }]=${entry%% *}
+  done < <(timeout --kill-after=1 "$disk_seconds" stat --dereference --printf='%d:%i %n\0' -- "$@" 2>/dev/null)
+  wait "$!" || status=$?
+  ((status <= 1))
+}
+
+# check_mount ID NUMBER: Docker resolves the links in the target, so any mount of the right directory counts.
+check_mount() {
+  local id=$1 number=$2 path message='' is_found='' is_writable=''
+  local source=${container[$1.mount.$2.source]} target=${container[$1.mount.$2.target]}
+  for path in "${!mount_options[@]}"; do
+    [[ ${file_id[$path]-} == "${file_id[$source]-missing}" ]] || continue
+    is_found=yes
+    if [[ ! ${mount_options[$path]} =~ ,(ro|emergency_ro), ]]; then # ext4 sets the latter after an error
+      is_writable=yes
+    fi
+  done
+
+  if [[ -z $is_found ]]; then
+    message="$target in the container is not $source on the host: a disk was mounted or unmounted, or the directory"
+    message+=" was replaced, after the container started; find out which one has the data before you restart $service"
+  elif [[ -z $is_writable && "${container[$id.mounts]} " == *" $number "* ]]; then
+    message="the disk of $source is read-only; look for its errors in the kernel's log"
+  fi
+  report_check "$service" mount "$source" "$message"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/unowned_volumes.sh ==============================================================================
+add_runtime_file service/volumes/unowned_volumes.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# Volumes that a job with `guards` creates before their service. If only the service's image knows its user, the job
+# cannot give them their owner, so /var/lib/herd/volumes/.unowned lists them until the service does.
+import common/files common/messages common/paths host/data host/storage service/container/image
+
+readonly unowned_list=${path_of[unowned_volumes]}
+
+# note_unowned_volume STORAGE
+note_unowned_volume() {
+  { mkdir -p -- "${unowned_list%/*}" && printf '%s\n' "$1" >>"$unowned_list"; } ||
+    die "$failed" "cannot write $unowned_list"
+}
+
+# own_noted_volume STORAGE: gives a listed volume to the user of the service, unless something has filled it meanwhile.
+own_noted_volume() {
+  local storage=$1 uid others
+  grep -qsxF -- "$storage" "$unowned_list" || return 0
+  if ! has_files "$storage"; then
+    uid=$(container_uid) || exit "$could_not_run"
+    directory_of "$storage"
+    chown -- "$uid:0" "$REPLY" || die "$failed" "cannot change the owner of $storage"
+  fi
+  others=$(grep -vxF -- "$storage" "$unowned_list") || true
+  write_durably "$unowned_list" 0644 "$others" || die "$failed" "cannot write $unowned_list"
+}
+END_OF_RUNTIME_FILE
+
+# ==== service/volumes/volumes.sh ======================================================================================
+add_runtime_file service/volumes/volumes.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes
-import host/data host/markers host/ownership host/records host/volume_files
-import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
-import service/options service/settings service/unowned_volumes
+import common/lists common/messages common/paths docker/client docker/containers docker/images docker/volumes host/data
+import host/markers host/ownership host/records host/volume_files service/container/adoptable
+import service/container/containers service/container/definition service/container/image service/container/options
+import service/container/settings service/volumes/disk_guards service/volumes/markers service/volumes/unowned_volumes
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #

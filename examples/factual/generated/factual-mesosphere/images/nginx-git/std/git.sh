@@ -3,6 +3,7 @@
 #
 #   nginx-git         Run until stopped
 #   nginx-git health  Exit with status 0 if nginx responds
+#   nginx-git status  Print the reason and fail if the last update could not serve the head of the branch
 #
 #   REPOSITORY       SSH URL of the repository
 #   BRANCH           Branch to follow (default: main)
@@ -52,6 +53,13 @@ health() {
   printf 'HEAD /herd.manifest.json HTTP/1.0\r\n\r\n' >&3
   IFS= read -r -t 3 answer <&3
   [[ $answer == HTTP/* ]]
+}
+
+# This is only a warning in a deployment, because the servers still answer, and the fix is usually a push.
+show_status() {
+  [[ -s $run/problem ]] || return 0
+  echo "warning: $(<"$run/problem")"
+  return 1
 }
 
 # --- Setup ---
@@ -177,9 +185,12 @@ publish() {
     report "rejected commit ${1:0:12}: $reason"
     return 1
   fi
-  position=$(git rev-list --count "$1") && write_proof "$1" && git update-ref "$served" "$1" &&
-    configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\" always;
-      location = /herd.history.pack { alias $data/proofs/$1; }" || return 1
+  if ! position=$(git rev-list --count "$1") || ! write_proof "$1" || ! git update-ref "$served" "$1" ||
+    ! configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\" always;
+      location = /herd.history.pack { alias $data/proofs/$1; }"; then
+    report "cannot publish commit ${1:0:12}"
+    return 1
+  fi
   active_commit=$1 active_tree=$tree rejected=()
   report "serving commit ${1:0:12}"
 }
@@ -203,7 +214,11 @@ update_forever() {
   trap 'kill -TERM $$ 2>/dev/null' EXIT # a mirror that cannot update must be restarted
   while [[ ! -s $run/nginx.pid ]] && kill -0 $$ 2>/dev/null; do sleep 0.1; done
   while kill -0 $$ 2>/dev/null; do
-    update || true
+    if update; then
+      : >"$run/problem"
+    elif git rev-parse --quiet --verify refs/fetched >/dev/null; then # the branch may not exist before the first push
+      echo "$reported" >"$run/problem"
+    fi || true # a full disk must not stop nginx
     sleep "$interval"
   done
   trap - EXIT
@@ -232,5 +247,6 @@ main() {
 case ${1-} in
   '') main ;;
   health) health ;;
-  *) die "unknown command $(printf %q "$1"); expected health" ;;
+  status) show_status ;;
+  *) die "unknown command $(printf %q "$1"); expected health or status" ;;
 esac

@@ -2,8 +2,9 @@
 # Entry point of the backup jobs. pgbackrest.sh lists their variables.
 #
 #   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete
-#                                       expired backups
-#   postgres-backup fallback            Do the same unless the first member responds, whose host has the usual job
+#                                       expired backups. Then fail if there was no earlier backup.
+#   postgres-backup first [OPTION...]   Do the same, but expect no earlier backup
+#   postgres-backup fallback            Run `backup` unless the first member responds, whose host has the usual job
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
 #   postgres-backup restore             Restore the point in PG_RESTORE, or else the latest one, to /data, which must be
@@ -30,8 +31,9 @@ reachable_members() { # ADDRESS:PORT...
   done
 }
 
-back_up() {
-  local member members index=0 type
+# Configures pgBackRest for the server or the members, and creates the repository if it is missing.
+open_stanza() {
+  local member members index=0
   local -a stanza=("pg1-path=$data" pg1-socket-path=/data)
   if [[ -n ${BACKUP_MEMBERS-} ]]; then
     herd-certificate "$CA_KEY_FILE" "$tls" "$certificate_user"
@@ -58,12 +60,32 @@ back_up() {
     pgbackrest stanza-upgrade
   fi
   pgbackrest stanza-create
+}
+
+back_up() { # [OPTION...]
+  local type
   # After a failure, the server retries archiving only once a minute, or when it has the next segment.
   pgbackrest check --archive-timeout=120
   type=$(list_backups |
     jq --raw-output 'if any(.type == "full" and .timestamp.start > now - 6.5 * 86400) then "diff" else "full" end')
   PGBACKREST_TYPE=$type pgbackrest backup --log-level-console=info "$@" | grep -v ' command begin '
   pgbackrest info
+}
+
+start_backups() { # [OPTION...]
+  open_stanza
+  back_up "$@"
+}
+
+# A new backup would hide that the destination loses its files. It is still made, because the database has no other.
+continue_backups() { # [OPTION...]
+  local earlier
+  open_stanza
+  earlier=$(list_backups)
+  back_up "$@"
+  [[ $earlier != '[]' ]] ||
+    die "the new backup is complete, but $BACKUP_LOCATION has no earlier one, so no earlier time can be restored." \
+      "Unless the first backup had failed, find out what has deleted them. Then run this job again"
 }
 
 fall_back() {
@@ -148,10 +170,11 @@ guard() { # [--claim|--init]
 
 [[ -n ${BACKUP_TYPE-} ]] || { echo "backups are turned off" && exit; }
 case ${1-} in
-  backup) back_up "${@:2}" ;;
+  backup) continue_backups "${@:2}" ;;
+  first) start_backups "${@:2}" ;;
   fallback) fall_back ;;
   test) test_restore ;;
   restore) restore "${@:2}" ;;
   guard) guard "${@:2}" ;;
-  *) die "expected backup, fallback, test, restore or guard" ;;
+  *) die "expected backup, first, fallback, test, restore or guard" ;;
 esac

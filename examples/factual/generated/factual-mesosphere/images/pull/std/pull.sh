@@ -6,6 +6,7 @@
 #   herd-pull check                Validate the delivered files, without the daemon
 #   herd-pull verify               Wait until the running process has handled the delivered files
 #   herd-pull health               Run the hook's health check
+#   herd-pull status               Print the reason and fail if the last pull has left the server out of date
 #
 #   PULL_FOLDER     The folder of the generated directory, such as `dns`
 #   PULL_HOOK       The server's own script; see below
@@ -37,6 +38,7 @@
 #   authenticated          The last commit whose signature was verified; the next one must descend from it
 #   cache/                 The files of the last download
 #   served                 The revision of each response of the last download
+#   problem                Why the server is out of date, for `status`; empty if it is not
 #   handled                The digest of the delivered files and the result, for `verify`
 set -euo pipefail
 export LC_ALL=C
@@ -278,15 +280,33 @@ supersedes() {
 rejected=''
 retry_at=0
 
+# set_problem MESSAGE: saves the result of a pull for `status`.
+set_problem() {
+  if [[ $1 != "$(<"$store/problem")" ]]; then
+    printf '%s' "$1" >"$store/problem"
+  fi
+}
+
 pull() {
   local active newest url name output problem='' has_downloaded=''
   query_mirrors
-  ((${#offers[@]} > 0)) || return 0
+  if ((${#offers[@]} == 0)); then
+    if is_pulled; then # the mirrors have nothing to serve before the first push
+      set_problem "no mirror is available"
+    fi
+    return 0
+  fi
   active=$(good_revision)
   newest=$(printf '%s\n' "${offers[@]}" | sort -n | tail -n 1)
   name=$(describe "$newest")
-  [[ $newest != "$active" ]] && [[ $newest != "$rejected" || $SECONDS -ge $retry_at ]] || return 0
-  if ! supersedes "$newest" "$active"; then
+  if [[ $newest == "$active" ]]; then
+    set_problem ''
+    return 0
+  elif [[ $newest == "$rejected" && $SECONDS -lt $retry_at ]]; then
+    set_problem "rejected $name"
+    return 0
+  elif ! supersedes "$newest" "$active"; then
+    set_problem "the mirrors serve $name, which is not newer than the active one"
     report behind "ignoring $name until all mirrors serve it: it is not newer than $(describe "$active")"
     return 0
   fi
@@ -297,12 +317,15 @@ pull() {
     has_served_other_than "$newest" || problem=${output:-the download failed}
   done
   if [[ -z $has_downloaded && -n $problem ]]; then
+    set_problem "rejected $name"
     report version "rejected $name: $problem"
   elif [[ -z $has_downloaded ]]; then
     report postponed "postponing $name: the mirror changed during the download"
   elif activate "$store/cache" "$newest"; then
+    set_problem ''
     report version "serving $name"
   else
+    set_problem "rejected $name"
     # The output of a validator can contain times, so it cannot tell whether this rejection was logged.
     if [[ $newest != "$rejected" ]]; then
       report version "rejected $name:"$'\n'"$reason"
@@ -378,6 +401,7 @@ run() {
   [[ $interval =~ ^[0-9]*\.?[0-9]+$ ]] || die "PULL_INTERVAL must be a number of seconds"
   mkdir -p "$store/versions" "$store/cache"
   rm -f "$store"/{handled,request,listening}
+  : >"$store/problem"
   trap request_update HUP
   trap 'exit 0' TERM INT
   activate_first_version
@@ -420,9 +444,17 @@ verify() {
   fi
 }
 
+# This is only a warning in a deployment, because the server still answers, and the fix is usually a push.
+show_status() {
+  [[ -s $store/problem ]] || return 0
+  echo "warning: $(<"$store/problem"), so the previous configuration stays active; see this service's log"
+  return 1
+}
+
 [[ -x $hook ]] || die "PULL_HOOK must be the path of an executable"
 case ${1:-run} in
   run | check | verify) "${1:-run}" ;;
+  status) show_status ;;
   health) exec "$hook" health ;;
-  *) die "unknown command $(printf %q "$1"); expected run, check, verify or health" ;;
+  *) die "unknown command $(printf %q "$1"); expected run, check, verify, status or health" ;;
 esac

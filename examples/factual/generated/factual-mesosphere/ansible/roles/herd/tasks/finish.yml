@@ -29,12 +29,18 @@
       {%- set used_intent = latest.used_intent if herd_has_failed or herd_unselected else
             latest.used_intent | reject('match', 'previous ') | list + herd_relocations | map(attribute='intent') | list -%}
 
-      {#- The data of a removed app stays on record until it has a successor. -#}
-      {%- set owners = herd_services | rejectattr('job', 'defined') | list -%}
-      {%- set taken_names = owners | map(attribute='name') | list + herd_app_data | map(attribute='app') | list -%}
-      {%- set taken_volumes = owners | map(attribute='volumes', default=[]) | flatten + herd_app_data | map(attribute='volume') | list -%}
+      {#- The data of an app stays on record until a successor has been deployed. -#}
+      {%- set launched = herd_app_data | selectattr('app', 'in', herd_launched) | list if herd_has_failed or herd_unselected else herd_app_data -%}
+      {%- set owners = herd_services | rejectattr('job', 'defined') | selectattr('name', 'in', completed) | list -%}
+      {%- set taken_names = owners | map(attribute='name') | list + launched | map(attribute='app') | list -%}
+      {%- set taken_volumes = owners | map(attribute='volumes', default=[]) | flatten + launched | map(attribute='volume') | list -%}
       {%- set former_app_data = latest.get('app_data', []) -%}
-      {%- set app_data = former_app_data | rejectattr('app', 'in', taken_names) | rejectattr('volume', 'in', taken_volumes) | list + herd_app_data -%}
+      {%- set remaining = former_app_data | rejectattr('app', 'in', taken_names) | rejectattr('volume', 'in', taken_volumes) | list -%}
+      {#- An app that succeeds nothing is recorded in any case, because a failed launch may have started it. -#}
+      {%- set known_names = remaining | map(attribute='app') | list + data | map(attribute='service') | list -%}
+      {%- set known_volumes = remaining | map(attribute='volume') | list + data | map(attribute='volumes') | flatten -%}
+      {%- set unrelated = herd_app_data | rejectattr('app', 'in', known_names) | rejectattr('volume', 'in', known_volumes) | list -%}
+      {%- set app_data = (remaining + launched + unrelated) | unique -%}
 
       {#- A missing record shows that a host has lost its data, so it gets none until its services have been deployed. -#}
       {%- set declared = herd_cluster.resources | selectattr('kind', '==', 'service') | map(attribute='name') | list -%}

@@ -61,6 +61,12 @@
           ansible.builtin.set_fact:
             herd_done: "{{ herd_done + [[herd_step.name, herd_step.host]] }}"
           when: herd_step.kind == 'service' and 0 in herd_applied.results | map(attribute='rc')
+
+        - name: Note the launched apps
+          ansible.builtin.set_fact:
+            herd_launched: "{{ herd_launched + herd_cluster.resources | selectattr('kind', '==', 'launcher')
+                               | selectattr('name', '==', herd_step.name) | map(attribute='workloads', default=[]) | flatten }}"
+          when: herd_step.kind == 'launcher' and 0 in herd_applied.results | map(attribute='rc')
       always:
         - name: Resume sending requests to {{ herd_step.host }}
           ansible.builtin.command:
