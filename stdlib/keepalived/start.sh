@@ -188,9 +188,10 @@ main() {
   supervise "$!"
 }
 
+# Bash 5.2 exits if a trap runs while it parses a command substitution, so only subshells have one.
 supervise() { # PID
   local pid=$1 code=0
-  trap 'find_machine && write_config && kill -HUP "$pid"' HUP
+  trap '(find_machine && write_config) && kill -HUP "$pid"' HUP
   trap 'kill -TERM "$pid"' TERM INT
   while kill -0 "$pid" 2>/dev/null; do wait "$pid" && code=0 || code=$?; done
   return "$code"

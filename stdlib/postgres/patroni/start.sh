@@ -128,6 +128,7 @@ switch_over() {
 }
 
 # Runs Patroni until it exits. The passwords are set again whenever this member becomes the primary.
+# Bash 5.2 exits if a trap runs while it parses a command substitution, so only subshells have one.
 serve() {
   local patroni repair backup_server='' role prepared_role='' signal=''
   rm -f "$ready_file"
@@ -144,11 +145,19 @@ serve() {
     fi
     if [[ $signal == reload ]]; then
       signal='' prepared_role=''
-      read_password && write_config && publish_config && kill -s HUP "$patroni"
+      (write_config && publish_config) && kill -s HUP "$patroni"
     fi
-    role=$([[ -e $data/standby.signal ]] && echo replica || echo primary)
+    role=primary
+    if [[ -e $data/standby.signal ]]; then
+      role=replica
+    fi
     if [[ $role != "$prepared_role" ]] && pg_isready --quiet; then
-      if create_replicator && set_passwords; then prepared_role=$role && : >"$ready_file"; else rm -f "$ready_file"; fi
+      if (read_password && create_replicator && set_passwords); then
+        prepared_role=$role
+        : >"$ready_file"
+      else
+        rm -f "$ready_file"
+      fi
     fi
     sleep 1
   done

@@ -146,6 +146,19 @@ def test_reload_under_load(plain):
     print(f"       {good} requests over three reloads")
 
 
+def test_signals_during_a_reload(plain):
+    """Bash 5.2 exits if a trap runs while it parses a command substitution."""
+    deadline = time.monotonic() + 3
+    while time.monotonic() < deadline:
+        plain.process.send_signal(signal.SIGUSR2)
+        time.sleep(0.0001)
+    assert plain.process.poll() is None, plain.log.read_text()
+    with plain.file.open("a") as file:
+        file.write("  # after the signals\n")
+    assert plain.reload() == 0, plain.log.read_text()
+    until(10, "the servers", serving(plain, TWO, THREE))
+
+
 def test_invalid_file(plain):
     """An invalid file changes nothing, even if it is retried, and the next valid one is loaded."""
     good = plain.file.read_text()
