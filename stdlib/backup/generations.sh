@@ -41,11 +41,22 @@ find_latest_backup() {
   printf %s "$id"
 }
 
+# Exits if the latest backup lacks files, because only a person can choose between it and an earlier one.
+require_complete() { # ID
+  local snapshots
+  snapshots=$(list_snapshots) || exit
+  if grep -F "\"id\":\"$1\"" <<<"$snapshots" | grep -qF '"incomplete"'; then
+    die "the latest backup of $BACKUP_NAME, ${1:0:8}, lacks files that could not be read; make a new one, or restore" \
+      "this one or an earlier one with \`herdc run $BACKUP_NAME-restore -- ID\`"
+  fi
+}
+
 # Prints the ID of a backup, which may be `latest`. Exits if there is no such backup.
 resolve_backup() { # ID
   local id
   if [[ $1 == latest ]]; then
     id=$(find_latest_backup) || exit
+    require_complete "$id"
   else
     id=$(list_snapshots | grep -vF '"generation-marker"' | grep -F "\"id\":\"$1" | print_ids) || id=''
   fi

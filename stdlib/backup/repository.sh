@@ -37,6 +37,7 @@ source "${BASH_SOURCE[0]%/*}/generations.sh"
 readonly containers=/runs/containers
 readonly locations=/runs/locations # those in which these jobs have used a repository
 readonly has_backed_up=/runs/has-backed-up
+readonly incomplete_status=3 # "Exit status codes" in https://restic.readthedocs.io/en/stable/040_backup.html
 starts_over=''
 
 # Waits for the other jobs of the backup. Afterwards, every other container in the file `containers` has ended.
@@ -87,15 +88,28 @@ save_emptied() { # ARGUMENT...
   echo "volume $HERD_EMPTIED_VOLUMES was emptied, so no backup expires, and a restore uses this one only by its ID"
 }
 
+# Exits after restic has saved a snapshot without the files that it could not read.
+fail_incomplete() {
+  local id
+  id=$(find_latest_backup)
+  restic tag --add=incomplete "$id"
+  die "the backup lacks the unreadable files above, so no backup expires, and a restore uses this one only by its ID"
+}
+
 # Makes a snapshot, and deletes the expired ones.
 save() { # ARGUMENT...
+  local status=0
   if was_emptied; then
     save_emptied "$@"
     return
   fi
 
-  restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@"
+  restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@" || status=$?
+  ((status == 0 || status == incomplete_status)) || exit "$status"
   require_current_generation # it may have been raised meanwhile
+  if ((status == incomplete_status)); then
+    fail_incomplete
+  fi
   touch "$has_backed_up"
   restic forget --group-by=host --keep-within="${BACKUP_KEEP_DAYS}d" --prune # the path can differ between backups
 }

@@ -37,6 +37,16 @@ run_job copy-restore
 assert_output "restored 1 file with 9 bytes in /srv/uploads"
 assert_restored
 
+log "a backup that lacks an unreadable file is restored only by its ID"
+refused "lacks the unreadable files" herdc run copy -- /proc/1/mem # reading it fails even for root
+on ops100 rm /srv/uploads/2026/note
+refused "lacks files that could not be read" herdc run copy-test
+refused "lacks files that could not be read" herdc deploy --yes --restore uploads
+run_job copy-restore -- "$(grep -oP 'backup of copy, \K\w+' <<<"$output" | head -n 1)"
+assert_restored
+run_job copy
+run_job copy-test
+
 log "a new disk keeps its own marker, also if a manual backup contains another one"
 repository=(--no-cache --repo=/backups --password-file=/run/secrets/key-first)
 marker=$(on ops100 cat /srv/uploads/.herd-volume)
