@@ -81,6 +81,9 @@ change() {
   printf '%s\n' "${text/"$2"/"$3"}" >"$source/$1"
 }
 
+# declare_in_project: appends the standard input to the source.
+declare_in_project() { cat >>"$source/cluster.herd"; }
+
 # A deployment that cannot confirm a route itself waits for the longest check interval, which is 10 s by default. It
 # never waits for less than 2 s, and a shorter interval would also shorten HAProxy's timeout for a check's connection.
 short_route_intervals='/^ *route .*}$/{/interval/!s/{ /{ interval = 2s, /}' # a sed script

@@ -127,9 +127,6 @@ exec $docker "\$@"
 END
 }
 
-# declare_in_project: appends the standard input to the source.
-declare_in_project() { cat >>"$source/cluster.herd"; }
-
 # assert_replaced SERVICE INSTANCES: no container has an ID that it had when `instances` printed INSTANCES.
 assert_replaced() {
   local present id

@@ -112,6 +112,14 @@ trust_registry() {
   for host in "${@:2}"; do on "$host" install -D /dev/stdin "/etc/docker/certs.d/$1/ca.crt" <"$WORK/ca.crt"; done
 }
 
+# start_hub_mirror FILE: serves the base images to the agents, and writes the daemon.json that they need to FILE.
+start_hub_mirror() {
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }," \
+    "http: { addr: '$network.1:5001' } }" >"$WORK/hub.yml"
+  start hub nsenter --net="$switch" docker-registry serve "$WORK/hub.yml"
+  echo "{ \"registry-mirrors\": [\"http://$network.1:5001\"] }" >"$1"
+}
+
 # add_task_image HOST: gives an agent the image of assert_tasks.
 add_task_image() {
   over_ssh "$1" 'cd /tmp && apt-get -qq update && apt-get -qq download busybox-static &&

@@ -13,12 +13,9 @@ trust_registry "$private" workstation ops100 "${agents[@]}"
 echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } },
   http: { addr: '$network.1:5000', tls: { certificate: $WORK/ca.crt, key: $WORK/key.pem } } }" >"$WORK/registry.yml"
 start registry nsenter --net="$switch" docker-registry serve "$WORK/registry.yml"
-echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }," \
-  "http: { addr: '$network.1:5001' } }" >"$WORK/hub.yml"
-start hub nsenter --net="$switch" docker-registry serve "$WORK/hub.yml"
+start_hub_mirror "$WORK/daemon.json"
 for host in "${agents[@]}"; do
-  on "$host" install -D -m 0644 /dev/stdin /etc/docker/daemon.json \
-    <<<"{ \"registry-mirrors\": [\"http://$network.1:5001\"] }"
+  on "$host" install -D -m 0644 /dev/stdin /etc/docker/daemon.json <"$WORK/daemon.json"
 done
 
 {

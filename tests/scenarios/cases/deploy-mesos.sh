@@ -1,5 +1,5 @@
 # examples/factual on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents. The edits
-# change sizes, addresses, keys and pins, and leave out PXE.
+# change sizes, addresses, keys and pins, add psql to the Ruby image, and leave out PXE.
 # Routes, data and jobs must work, also after each leader is killed, after all hosts restart, and with passwords. It
 # needs about 10 GiB of memory, 25 GiB of disk space and an hour.
 # shellcheck source=tests/harness/rigs/mesos.sh
@@ -34,6 +34,8 @@ sed -E -e '/^pxe boot /d; /^allow HERD7001 /d; /^  (os|ssh_keys) +=/d; /^  disk 
   -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/"1GB"/"64MB"/; s/size = 20GiB/size = 1GiB/' \
   "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 shorten_route_intervals
+change cluster.herd '= std.ruby.image' '= ruby-with-psql'
+declare_in_project <<<'image ruby-with-psql { base = std.ruby.image, steps = [{ apt = ["postgresql-client"] }] }'
 cp "$WORK/git50/key" "$home/key"
 cat >"$home/environment" <<END
 export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis
@@ -78,6 +80,8 @@ assert_cluster() {
         route "$host" web /
         at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/"
       )"
+    assert_equal "the row that the app reads, through $host" kept "$(route "$host" web /row)"
+    assert_equal "the app's configuration, through $host" web.prod.example.com "$(route "$host" web /site)"
   done
 
   change cluster.herd "\"${buffers}MB\"" "\"$((++buffers))MB\""

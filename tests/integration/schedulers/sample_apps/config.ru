@@ -1,2 +1,11 @@
+require "yaml"
+
 text = "branch #{File.read('BRANCH').chomp}, environment #{ENV['RACK_ENV']}, user #{Process.uid}"
-run ->(_request) { [200, { "content-type" => "text/plain" }, [text]] }
+
+# The test has no gem `pg`. psql passes the URL and PGPASSWORD to the same library.
+pages = {
+  "/" => -> { text },
+  "/row" => -> { IO.popen(["psql", "-XAtq", "--command=select text from notes", ENV["DATABASE_URL"]], &:read) },
+  "/site" => -> { YAML.load_file("/etc/web/settings.yml")["site"] },
+}
+run ->(request) { [200, { "content-type" => "text/plain" }, [pages.fetch(request["PATH_INFO"]).call]] }
