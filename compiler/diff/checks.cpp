@@ -363,11 +363,15 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
           std::move(moves), compare_access(before, after), std::move(needs_planner)};
 }
 
-void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {
+bool share_a_host(const model::Model& before, const model::Model& after) {
   std::set<std::pair<std::string, std::string>> old_hosts;
-  for (const auto& host : removed.model.hosts) old_hosts.emplace(host.name, host.address);
+  for (const auto& host : before.hosts) old_hosts.emplace(host.name, host.address);
   const auto is_old = [&](const model::Host& host) { return old_hosts.contains({host.name, host.address}); };
-  if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
+  return std::any_of(after.hosts.begin(), after.hosts.end(), is_old);
+}
+
+void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {
+  if (!share_a_host(removed.model, added.model)) return;
   const auto& cluster = added.model[added.model.cluster];
   const auto mark = sink.mark();
   sink.report(catalog::cluster_renamed, cluster.span, added.tree.name, removed.tree.name)

@@ -51,6 +51,9 @@ struct Revision : backend::Revision {
 /// kind, name and host.
 std::vector<ResourceChange> compare(const Revision& before, const Revision& after);
 
+/// Returns whether both clusters have a host with the same name and address.
+bool share_a_host(const model::Model& before, const model::Model& after);
+
 /// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink);
 

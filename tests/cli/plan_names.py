@@ -140,6 +140,14 @@ class Names(Plan):
         self.edit(("10.0.0.", "10.0.7."))
         self.assertNotIn("HERD7035", self.plan().err)
 
+    def test_a_cluster_whose_name_locates_its_data(self):
+        for volume in ('volume data { host_path = "/srv/\\(cluster.name)" }', "volume data {}"):
+            with self.subTest(volume=volume):
+                self.write("cluster.herd", SHOP.replace('volume data { host_path = "/srv/data" }', volume))
+                self.commit()
+                self.edit(("cluster demo", "cluster live"))
+                self.assertIn("error[HERD7036]", self.plan(code=1).err)
+
     def test_directories_stay(self):
         self.edit((', directories = ["/srv"]', ""))
         result = self.plan("--exit-code", code=1)

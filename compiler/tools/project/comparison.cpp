@@ -79,16 +79,21 @@ class RevisionComparison {
 
   std::vector<diff::ClusterPreview> preview_clusters() {
     Clusters clusters;
-    for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
-    for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
+    for (const auto& cluster : before_.run->compilation.clusters)
+      clusters[name_of(cluster)].before = &cluster;
+    for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].after = &cluster;
+    pair_renamed(clusters);
     std::vector<diff::ClusterPreview> previews;
-    for (const auto& [name, pair] : clusters) previews.push_back(plan_cluster(pair.first, pair.second));
-    check_successors(clusters);
+    for (const auto& [name, pair] : clusters) previews.push_back(plan_cluster(pair.before, pair.after));
     return previews;
   }
 
  private:
-  using Clusters = std::map<std::string, std::pair<const pipeline::Cluster*, const pipeline::Cluster*>>;
+  struct Versions {
+    const pipeline::Cluster* before = nullptr;
+    const pipeline::Cluster* after = nullptr;
+  };
+  using Clusters = std::map<std::string, Versions>;
 
   /// Pairs clusters by name instead of by directory, whose name also contains the environment.
   static const std::string& name_of(const pipeline::Cluster& cluster) {
@@ -110,16 +115,19 @@ class RevisionComparison {
     return diff::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
   }
 
-  /// Detects renamed clusters, which their machines would treat as different ones.
-  void check_successors(const Clusters& clusters) {
-    for (const auto& [old_name, gone] : clusters) {
-      for (const auto& [name, comes] : clusters) {
-        if (!gone.second && !comes.first) {
-          diff::check_successor(side(gone.first, before_, old_names_), side(comes.second, after_, names_),
-                                after_.run->sink);
-        }
+  /// Compares a new cluster with the removed one whose hosts it has, because the paths of volumes and backups
+  /// can contain the name.
+  static void pair_renamed(Clusters& clusters) {
+    std::set<std::string> old_names;
+    for (auto& [name, added] : clusters) {
+      for (const auto& [old_name, removed] : clusters) {
+        if (added.before != nullptr || removed.after != nullptr) continue;
+        if (!diff::share_a_host(removed.before->model, added.after->model)) continue;
+        added.before = removed.before;
+        old_names.insert(old_name);
       }
     }
+    for (const auto& name : old_names) clusters.erase(name);
   }
 
   const backend::PlanScope scope_;
@@ -160,15 +168,12 @@ void drop_undeclared_params(const CompiledProject& failed, const std::string& fr
 }
 
 bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
-  std::set<std::pair<std::string, std::string>> machines;
-  for (const auto& cluster : before.compilation.clusters) {
-    for (const auto& host : cluster.model.hosts) machines.emplace(host.name, host.address);
+  for (const auto& old : before.compilation.clusters) {
+    for (const auto& now : after.compilation.clusters) {
+      if (diff::share_a_host(old.model, now.model)) return true;
+    }
   }
-  const auto& all = after.compilation.clusters;
-  return std::any_of(all.begin(), all.end(), [&](const pipeline::Cluster& cluster) {
-    return std::any_of(cluster.model.hosts.begin(), cluster.model.hosts.end(),
-                       [&](const auto& host) { return machines.contains({host.name, host.address}); });
-  });
+  return false;
 }
 
 /// Detects a renamed environment: compiles each removed environment of the baseline, and returns the first
