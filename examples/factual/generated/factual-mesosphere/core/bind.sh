@@ -36,7 +36,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    registry.example.com:5000/bind:33c7d010c6a191c00115606bc6eb16bd
+    registry.example.com:5000/bind:158537b4649160bd22197d89af42c316
   )
   host_network_ports=(
     53/tcp

@@ -38,7 +38,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    registry.example.com:5000/tftp:b861b0adafd4f39e1fc102c1bbf5bbf8
+    registry.example.com:5000/tftp:e5153c985d1ec4b049b2fc11275edaeb
   )
   host_network_ports=(
     8069/tcp

@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.com:5000/haproxy:66bf8ccc95d9a14a10fe3925fd6141c8
+    registry.example.com:5000/haproxy:04316587bff8d793975eae8113152b88
   )
   host_names=(
     ops100:10.0.0.100

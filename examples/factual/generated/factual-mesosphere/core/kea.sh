@@ -35,7 +35,7 @@ definition() {
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:a119a661fda0c6fb71b7c4deb3930d09
+    registry.example.com:5000/kea:0f8eac2260d12602e6fca0773db7ee1b
   )
   host_network_ports=(
     67/udp

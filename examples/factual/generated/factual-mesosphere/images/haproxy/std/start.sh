@@ -224,13 +224,12 @@ refresher_pid=''
 renewer_pid=''
 stopping=''
 
-# Starts HAProxy. Its errors are also saved for `check --running`, because they are hard to find in the request log.
+# Starts HAProxy, whose errors go to the file descriptor 3.
 start_master() {
   export HERD_RUN=$run HERD_HELD=$data/held
   if [[ ! -e $HERD_HELD ]]; then
     (set -o noclobber && : >"$HERD_HELD")
   fi
-  exec 3> >(exec tee -a "$run/complaints" >&2)
   haproxy -W -db -S "$run/master.sock,mode,600" -f "$run/users.cfg.global" -f "$config" -f "$run/users.cfg" 2>&3 3>&- &
   master=$!
 }
@@ -241,6 +240,17 @@ share_secret() {
   if ((EUID == 0)); then
     chown --no-dereference "$account" "$1"
   fi
+}
+
+# share_refresher_secrets TABLE
+share_refresher_secrets() {
+  local name login
+  if login=$(marathon_login) && [[ -n $login ]]; then
+    printf '%s\n' "$login" | share_secret "$run/marathon"
+  fi
+  while read -r name; do
+    share_secret "$run/secret.$name" <"$secrets/$name" || log "cannot read the secret $name"
+  done < <(awk '$1 == "tls" { for (i = 4; i <= NF; ++i) if (!seen[$i]++) print $i }' "$1")
 }
 
 # Starts haproxy-refresh as the unprivileged user, because the responses of schedulers are untrusted.
@@ -256,25 +266,24 @@ start_refresher() {
   if ((EUID != 0)); then
     as_account=()
   fi
-  local name login credentials=''
-  if login=$(marathon_login) && [[ -n $login ]]; then
+  (share_refresher_secrets "$table")
+  local credentials=''
+  if [[ -e $run/marathon ]]; then
     credentials=$run/marathon
-    printf '%s\n' "$login" | share_secret "$credentials"
   fi
-  while read -r name; do
-    share_secret "$run/secret.$name" <"$secrets/$name" || log "cannot read the secret $name"
-  done < <(awk '$1 == "tls" { for (i = 4; i <= NF; ++i) if (!seen[$i]++) print $i }' "$table")
   HAPROXY_MARATHON_CREDENTIALS=$credentials HAPROXY_API_SECRETS=$run/secret. HAPROXY_SETTLED=$run/settled \
     "${as_account[@]}" "$refresher" "$table" "$run/admin.sock" "$data/servers" &
   refresher_pid=$!
 }
+
+uses_acme() { [[ -n $(setting acme) ]]; }
 
 start_renewer() {
   if [[ -n $renewer_pid ]]; then
     kill -TERM "$renewer_pid" 2>/dev/null || true
   fi
   renewer_pid=''
-  [[ -n $(setting acme) && -z $stopping ]] || return 0
+  (uses_acme) && [[ -z $stopping ]] || return 0
   "$certificates" renew &
   renewer_pid=$!
 }
@@ -315,7 +324,8 @@ has_failed() {
 
 record() { printf '%s %s\n' "$1" "$2" >"$run/loaded.new" && mv "$run/loaded.new" "$run/loaded"; }
 
-reload() {
+# Has HAProxy load the present files, and records the result.
+load_files() {
   local digest old
   digest=$(files_digest)
   old=$(worker) || true
@@ -330,14 +340,22 @@ reload() {
     kill -USR2 "$master" 2>/dev/null || return 0 # the master has stopped in the meantime
     if await_worker "$old"; then
       record "$digest" running
-      start_refresher
-      start_renewer
       return
     fi
   fi
-  [[ -z $stopping ]] || return 0
   log "HAProxy rejected the new files and keeps the previous configuration"
   record "$digest" refused
+}
+
+reload() {
+  local result
+  (load_files)
+  read -r _ result <"$run/loaded"
+  if [[ $result == running ]]; then
+    find_config
+    start_refresher
+    start_renewer
+  fi
 }
 
 stop() {
@@ -362,6 +380,7 @@ prepare_directories() {
   rm -f "$run"/*.sock "$run/loaded"
 }
 
+# Bash 5.2 exits if a trap runs while it parses a command substitution, so only subshells have one after the `trap`s.
 main() {
   find_config
   prepare_directories
@@ -369,10 +388,12 @@ main() {
   save_state yes
   local digest wake='' code
   digest=$(files_digest)
+  # The errors are also saved for `check --running`, because they are hard to find in the request log.
+  exec 3> >(exec tee -a "$run/complaints" >&2)
   trap 'wake=reload' USR2
   trap stop TERM INT USR1
   start_master
-  await_worker '' || die "HAProxy did not start"
+  (await_worker '') || die "HAProxy did not start"
   record "$digest" running
   start_refresher
   start_renewer

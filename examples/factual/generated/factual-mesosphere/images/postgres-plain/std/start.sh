@@ -55,6 +55,7 @@ write_config() {
 }
 
 # Runs the server until it exits, and passes on the signals. The container is healthy only with the current passwords.
+# Bash 5.2 exits if a trap runs while it parses a command substitution, so only subshells have one.
 serve() {
   local server signal is_current='' status=0
   rm -f "$ready_file"
@@ -70,7 +71,7 @@ serve() {
       wait "$server" || true # or until a signal arrives
     elif ! pg_isready --quiet --host=/run/postgresql; then
       sleep 0.2
-    elif is_current=yes && set_passwords; then
+    elif is_current=yes && (set_passwords); then
       : >"$ready_file"
     else
       rm -f "$ready_file"

@@ -336,11 +336,24 @@ pull() {
 
 # --- Commands ---
 
+# The trap is set only here, because Bash 5.2 exits if one runs while it parses a command substitution.
+pause_until_request() {
+  local pause
+  sleep "$interval" &
+  pause=$!
+  trap 'kill "$pause" 2>/dev/null || true' USR1
+  if [[ -e $store/request ]]; then
+    kill "$pause" 2>/dev/null || true
+  fi
+  wait "$pause" 2>/dev/null || true
+  trap '' USR1
+}
+
 # Pulls at every interval, and handles the delivered copy when the main process requests it. Runs in the background, so
 # that a slow pull does not delay the shutdown.
 update_forever() {
   local tries requested
-  trap 'kill "${pause-}" 2>/dev/null || true' USR1
+  trap '' USR1
   : >"$store/listening"
   for ((tries = 0; tries < 300; ++tries)); do # a daemon that is still starting cannot reload
     ! "$hook" health >/dev/null 2>&1 || break
@@ -357,13 +370,7 @@ update_forever() {
     if [[ -n $requested ]]; then
       handle_delivered || true
     fi
-    sleep "$interval" &
-    pause=$!
-    if [[ -e $store/request ]]; then
-      kill "$pause"
-    fi
-    wait "$pause" 2>/dev/null || true
-    pause=''
+    pause_until_request
   done
 }
 
