@@ -209,8 +209,8 @@ class Commands(Remote):
         self.write(f"{host}/run_deployed.json", json.dumps({"shell": f"cp {host}/broken.json {host}/probe.json"}))
         failure = "ops2: site: check `queue` failed: it has stalled"
         self.assertIn(failure, self.run_command("restart", "site", "--wait", "1", code=1).err)
-        repeated = self.run_command("restart", "site")
-        self.assertIn(f"warning: {failure}", repeated.out + repeated.err)
+        repeated = self.run_command("restart", "site", "--wait", "1", code=1)  # it has not repaired the service
+        self.assertIn(f"there before this deployment: {failure}", repeated.err)
 
     def test_run(self):
         self.source(more=JOB)
