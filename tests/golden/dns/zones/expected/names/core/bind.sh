@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    names.invalid/bind:adc9178b24001ba44be40a0eea994320
+    names.invalid/bind:b9cc77dc5458d2cefc4128ac9b4501d8
   )
   host_network_ports=(
     53/tcp

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
-    edge-test.invalid/haproxy:401e1a37a0060689a756b1966e8483dd
+    edge-test.invalid/haproxy:bbd11430cae7f2b7079e5e154f931355
   )
   host_names=(
     edge1:10.88.0.1

@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/outside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/outside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside,target=/etc/hosts'
-    demo.invalid/haproxy:401e1a37a0060689a756b1966e8483dd
+    demo.invalid/haproxy:bbd11430cae7f2b7079e5e154f931355
   )
   host_names=(
     edge1:10.0.0.1

@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:c44884b44e52f638671d12ca2ef938c7
+    registry.example.org/bind:6fe3ac21264a7aa336a990ba4b5efe0f
   )
   host_network_ports=(
     53/tcp

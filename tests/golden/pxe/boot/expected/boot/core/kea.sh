@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot.invalid/kea:bc396c63ab442758e2c3ab27680b0327
+    boot.invalid/kea:f0df585a75529693090a5edb721626ef
   )
   host_network_ports=(
     67/udp

@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    rack.invalid/kea:e311fe688a313de9074ec24a95d2425f
+    rack.invalid/kea:65aab9bbff84bfacdad7c9b0f3f9eedb
   )
   host_network_ports=(
     67/udp
