@@ -24,10 +24,12 @@ assert_equal "the keepers" "$keepers" "$(instances keeper)"
 change cluster.herd /srv/two /srv/one
 
 log "a bad secret while a host is down"
-on ops120 docker stop keeper >/dev/null
 untouched=$(instances keeper | grep ^ops110)
 echo wrong >"$home/password"
+refused "add ops120 to --limit" herdc deploy --yes --only keeper --limit 'all:!ops120' # it still answers
+power_off ops120
 refused "error: ops100: keeper" herdc deploy --yes --only keeper --limit 'all:!ops120' --wait 8
+power_on ops120
 assert_equal "the secret" good "$(on ops100 docker exec keeper cat /run/secrets/password)"
 assert_equal "the second host" "$untouched" "$(instances keeper | grep ^ops110)"
 echo good >"$home/password"
