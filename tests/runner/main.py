@@ -172,8 +172,8 @@ def run_recorded(root, build, tests, keys, options, deadline=math.inf):
         outcomes.append(outcome)
         line = f"{outcome.result:<10} {outcome.name}  {outcome.seconds:.0f} s  [{len(outcomes)}/{len(tests)}]"
         log = LOGS / f"{outcome.name}.log"
-        log.parent.mkdir(parents=True, exist_ok=True)
-        log.write_text(outcome.output)
+        if outcome.result != record.UNFINISHED:  # which has only the output that it has printed so far
+            log.write_text(outcome.output)
         if outcome.result == ctest.FAILED:
             line += f"  see {log.relative_to(ROOT)}"
         declared = inputs.Inputs(root)
@@ -186,7 +186,8 @@ def run_recorded(root, build, tests, keys, options, deadline=math.inf):
             evidence.write(ROOT, names, record.read(RECORD))
         print(line, flush=True)
 
-    schedule.run(build, tests, schedule.history(record.read(RECORD), tests, keys), options.jobs, deadline, on_outcome)
+    history = schedule.history(record.read(RECORD), tests, keys)
+    schedule.run(build, tests, history, options.jobs, deadline, on_outcome, LOGS)
     return outcomes
 
 

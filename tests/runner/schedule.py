@@ -45,14 +45,16 @@ def choose(waiting, entries, seconds_left):
 
 
 class Run:
-    """One test in progress, in a process group of its own."""
+    """One test in progress, in a process group of its own. Its output appears in the file `log` while it runs."""
 
-    def __init__(self, build, test, directory):
+    def __init__(self, build, test, directory, log):
         self.test = test
         self.report = Path(directory, f"{test.number}.xml")
         self.started = time.monotonic()
-        self.process = subprocess.Popen(ctest.command(build, [test], self.report), start_new_session=True,
-                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+        log.parent.mkdir(parents=True, exist_ok=True)
+        with log.open("w") as output:
+            self.process = subprocess.Popen([*ctest.command(build, [test], self.report), "--verbose"],
+                                            start_new_session=True, stdin=subprocess.DEVNULL, stdout=output)
 
     def outcome(self):
         """Returns None while the test runs."""
@@ -80,10 +82,11 @@ class Run:
         return True
 
 
-def run(build, tests, entries, jobs, deadline, on_outcome):
+def run(build, tests, entries, jobs, deadline, on_outcome, logs):
     """Runs `tests`, `jobs` at a time, until `deadline`, which is a time.monotonic() or math.inf.
 
-    Calls `on_outcome` after each test, including those that the deadline has stopped.
+    Calls `on_outcome` after each test, including those that the deadline has stopped. The output of each test goes
+    to NAME.log in the directory `logs`.
     """
     waiting, running = list(tests), []
 
@@ -97,9 +100,10 @@ def run(build, tests, entries, jobs, deadline, on_outcome):
         try:
             while time.monotonic() < deadline:
                 while test := next_test():
-                    print(f"{'starting':<10} {test.name}", flush=True)
+                    log = logs / f"{test.name}.log"
+                    print(f"{'starting':<10} {test.name}  progress in {os.path.relpath(log)}", flush=True)
                     waiting.remove(test)
-                    running.append(Run(build, test, directory))
+                    running.append(Run(build, test, directory, log))
                 if not running:
                     break
                 time.sleep(0.1)

@@ -172,6 +172,11 @@ class Runner(unittest.TestCase):
         self.assertEqual(self.results(), {"slow/one": "passed", "slow/two": "passed"})
         self.assertEqual(self.stale(), ["slow/two"])
 
+    def test_the_log_shows_the_progress_of_a_running_test(self):
+        self.write("one.sh", "echo first step\n"
+                   f"until grep -q 'first step' {self.root}/build/logs/slow/one.log; do sleep 0.05; done\n")
+        self.assertIn("progress in", self.run_tests("-R", "one"))
+
     def test_a_result_without_a_frozen_copy_counts_only_if_the_inputs_stayed(self):
         self.write("one.sh", f"echo edited >{self.root}/library/script.sh\n")
         self.run_tests("-R", "one")
@@ -207,7 +212,8 @@ class Runner(unittest.TestCase):
         build = self.root / "build/quick"
         [test] = [test for test in ctest.list_tests(build) if test.name == "slow/one"]
         outcomes = []
-        schedule.run(build, [test], {}, jobs=1, deadline=time.monotonic() + 1, on_outcome=outcomes.append)
+        schedule.run(build, [test], {}, jobs=1, deadline=time.monotonic() + 1, on_outcome=outcomes.append,
+                     logs=self.root / "build/logs")
         self.assertEqual([outcome.result for outcome in outcomes], ["unfinished"])
 
         failed = record.Entry("slow/one", "old", "failed", "2026-01-01", 0)
