@@ -79,8 +79,9 @@ class RevisionComparison {
 
   std::vector<diff::ClusterPreview> preview_clusters() {
     Clusters clusters;
-    for (const auto& cluster : before_.run->compilation.clusters)
+    for (const auto& cluster : before_.run->compilation.clusters) {
       clusters[name_of(cluster)].before = &cluster;
+    }
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].after = &cluster;
     pair_renamed(clusters);
     std::vector<diff::ClusterPreview> previews;
