@@ -7,9 +7,11 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -44,6 +46,7 @@ class AppClientCheck {
       check_runs_in(kubernetes);
     } else {
       check_is_admitted(model::ProxyView(model_[address_.provider]));
+      check_resolves_name(model_[address_.provider]);
     }
   }
 
@@ -130,6 +133,23 @@ class AppClientCheck {
       } else {
         continue;
       }
+      return;
+    }
+  }
+
+  /// herdc sets the name servers only of the hosts that it installs.
+  void check_resolves_name(const Declaration& proxy) {
+    const auto is_name = [&](const std::string& endpoint) { return endpoint.starts_with(proxy.name + "."); };
+    const auto endpoint = std::ranges::find_if(address_.endpoints, is_name);
+    if (endpoint == address_.endpoints.end()) return;
+    for (const auto& host : client_hosts()) {
+      if (host.machines.valid() && topology::os_of(model_[host.machines])) continue;
+      const auto name = endpoint->substr(0, endpoint->find(':'));
+      const auto mark = sink_.mark();
+      sink_.report(catalog::unresolved_proxy_name, use_.span, client_.path, name, host.name)
+          .with_hint(
+              "give the proxy a `vip`, or put those servers into the host's /etc/resolv.conf yourself");
+      model::attach_owner(client_, mark, sink_);
       return;
     }
   }

@@ -12,6 +12,16 @@ private=registry.example.com:5000
 start_mesos_network "git.example.com=$(address_of git50)" "${private%:*}=$network.1"
 for host in git50 "${machines[@]}" "${agents[@]}"; do new_mesos_server "$host"; done
 
+# Gives the agents the name servers that herdc's installer would.
+use_cluster_dns() {
+  local host
+  for host in "${agents[@]}"; do
+    printf 'nameserver %s\n' "$(address_of ops100)" "$(address_of ops110)" "$network.1" |
+      on "$host" tee /etc/resolv.conf >/dev/null
+  done
+}
+use_cluster_dns
+
 log "start the git server and the registry"
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/git50/key"
 cp -r "$integration/schedulers/sample_apps" "$WORK/git50/"
@@ -35,7 +45,10 @@ sed -E -e '/^pxe boot /d; /^allow HERD7001 /d; /^  (os|ssh_keys) +=/d; /^  disk 
   "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 shorten_route_intervals
 change cluster.herd '= std.ruby.image' '= ruby-with-psql'
-declare_in_project <<<'image ruby-with-psql { base = std.ruby.image, steps = [{ apt = ["postgresql-client"] }] }'
+declare_in_project <<'END'
+image ruby-with-psql { base = std.ruby.image, steps = [{ apt = ["postgresql-client"] }] }
+allow HERD4225 because "the test sets the name servers"
+END
 cp "$WORK/git50/key" "$home/key"
 cat >"$home/environment" <<END
 export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis
@@ -142,6 +155,7 @@ done
 log "all hosts restart"
 for host in "${machines[@]}" "${agents[@]}"; do power_off "$host"; done
 for host in "${machines[@]}" "${agents[@]}"; do boot_server "$host" && go_online "$host"; done
+use_cluster_dns
 since=$SECONDS
 wait_for 900 "the cluster to recover" is_settled
 report "the cluster recovered $((SECONDS - since)) s after a restart of all hosts"
