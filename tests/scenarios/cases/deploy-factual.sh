@@ -6,7 +6,10 @@ sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry  *= /d; s/"10\.
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
   -e '/^pxe boot /d; /^  \(os\|ssh_keys\)  *=/d; /^  disk "/d' \
   -e 's/^machines ops {/&\n  ssh { user = "admin" }/' "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
-echo 'allow HERD6224 because "the test has no agents that would pull images"' >>"$source/cluster.herd"
+declare_in_project <<'END'
+allow HERD4225 because "the test has no agents that would resolve names"
+allow HERD6224 because "the test has no agents that would pull images"
+END
 cp "$base/herd.lock" "$source/"
 echo "export CONFIG_KEY=$secret_marker" >>"$home/environment"
 start debian-mirror python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
