@@ -7,6 +7,7 @@
 # the tag of its generation. Until the highest generation has a backup, its base is the latest one.
 
 readonly own_generation_file=/runs/generation
+readonly tag_pattern='"tags":\[[^]]*' # precedes a tag; the excluded paths of a snapshot can have the same words
 
 # Prints each snapshot as a line of JSON, oldest first. The images of databases have no jq.
 list_snapshots() {
@@ -25,7 +26,7 @@ select_generation() { # GENERATION
 }
 
 # Reads snapshots, and prints those that a restore may choose by itself.
-select_backups() { grep -vF -e '"generation-marker"' -e '"emptied"' || true; }
+select_backups() { grep -vE "$tag_pattern\"(generation-marker|emptied)\"" || true; }
 
 print_ids() { sed -n 's/.*"id":"\([0-9a-f]*\)".*/\1/p'; } # of the snapshots that it reads
 
@@ -41,11 +42,16 @@ find_latest_backup() {
   printf %s "$id"
 }
 
-# Exits if the latest backup lacks files, because only a person can choose between it and an earlier one.
-require_complete() { # ID
+# Tests whether a backup lacks files that could not be read.
+is_incomplete() { # ID
   local snapshots
   snapshots=$(list_snapshots) || exit
-  if grep -F "\"id\":\"$1\"" <<<"$snapshots" | grep -qF '"incomplete"'; then
+  grep -F "\"id\":\"$1\"" <<<"$snapshots" | grep -qE "$tag_pattern\"incomplete\""
+}
+
+# Exits if the latest backup is incomplete, because only a person can choose between it and an earlier one.
+require_complete() { # ID
+  if is_incomplete "$1"; then
     die "the latest backup of $BACKUP_NAME, ${1:0:8}, lacks files that could not be read; make a new one, or restore" \
       "this one or an earlier one with \`herdc run $BACKUP_NAME-restore -- ID\`"
   fi

@@ -33,6 +33,9 @@ latest_backup_has_files() {
   local id count
   id=$(find_latest_backup) || exit
   [[ -n $id ]] || return 1
+  if is_incomplete "$id"; then
+    return 0 # it may lack all of them
+  fi
   count=$(restic ls --json "$id" |
     awk '/"type":"(file|symlink)"/ && !/"path":"\/data\/\.herd-volume/ { ++count } END { print count + 0 }') || exit
   ((count > 0))

@@ -148,6 +148,13 @@ class Names(Plan):
                 self.edit(("cluster demo", "cluster live"))
                 self.assertIn("error[HERD7036]", self.plan(code=1).err)
 
+    def test_two_clusters_are_merged(self):
+        first, second = (f'machines m{n} {{ hosts = "h{n}", address = "10.0.0.{n}" }}\n' for n in (1, 2))
+        self.write("cluster.herd", f"cluster aa {{\n{first}}}\ncluster bb {{\n{second}}}\n")
+        self.commit()
+        self.write("cluster.herd", f"cluster cc {{\n{first}{second}}}\n")
+        self.assertEqual(self.plan().err.count("warning[HERD7035]"), 2)
+
     def test_directories_stay(self):
         self.edit((', directories = ["/srv"]', ""))
         result = self.plan("--exit-code", code=1)

@@ -117,15 +117,22 @@ class RevisionComparison {
   }
 
   /// Compares a new cluster with the removed one whose hosts it has, because the paths of volumes and backups
-  /// can contain the name.
-  static void pair_renamed(Clusters& clusters) {
+  /// can contain the name. If it has the hosts of several, the others cause only a warning.
+  void pair_renamed(Clusters& clusters) {
     std::set<std::string> old_names;
     for (auto& [name, added] : clusters) {
+      if (added.before != nullptr) continue;
       for (const auto& [old_name, removed] : clusters) {
-        if (added.before != nullptr || removed.after != nullptr) continue;
-        if (!diff::share_a_host(removed.before->model, added.after->model)) continue;
-        added.before = removed.before;
-        old_names.insert(old_name);
+        if (removed.after != nullptr || !diff::share_a_host(removed.before->model, added.after->model)) {
+          continue;
+        }
+        if (added.before == nullptr) {
+          added.before = removed.before;
+          old_names.insert(old_name);
+        } else {
+          diff::check_successor(side(removed.before, before_, old_names_), side(added.after, after_, names_),
+                                after_.run->sink);
+        }
       }
     }
     for (const auto& name : old_names) clusters.erase(name);

@@ -44,8 +44,15 @@ refused "lacks files that could not be read" herdc run copy-test
 refused "lacks files that could not be read" herdc deploy --yes --restore uploads
 run_job copy-restore -- "$(grep -oP 'backup of copy, \K\w+' <<<"$output" | head -n 1)"
 assert_restored
-run_job copy
+run_job copy -- --exclude=incomplete --exclude=emptied # which are no tags
 run_job copy-test
+
+log "a backup without any readable file does not let the volume start empty"
+refused "lacks the unreadable files" herdc run copy -- --exclude=note /proc/1/mem
+on ops100 mv /srv/uploads/2026/note /root/note
+refused "is empty, but copy has backups" herdc run copy-guard
+on ops100 mv /root/note /srv/uploads/2026/note
+run_job copy
 
 log "a new disk keeps its own marker, also if a manual backup contains another one"
 repository=(--no-cache --repo=/backups --password-file=/run/secrets/key-first)
