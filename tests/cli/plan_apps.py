@@ -202,7 +202,15 @@ app maps {
         self.assertIn(f"cluster.herd:{line} in old revision", [finding["location"] for finding in findings])
 
     def test_a_cluster_of_another_name(self):
+        """On the same hosts, ZooKeeper keeps Marathon's state, so the app keeps its ID and its volume."""
         self.edit(("cluster demo", "cluster live"))
+        result = self.herdc("plan")
+        self.assertIn("replace          app maps\n", result.out)
+        self.assertIn("warning[HERD7035]: the hosts of `live` run cluster `demo`", result.err)
+        self.assertNotIn("HERD7037", result.err)
+
+    def test_another_cluster(self):
+        self.edit(("cluster demo", "cluster live"), ("10.0.0.", "10.0.7."))
         self.assertIn("warning[HERD7037]: removing app `maps` loses the data", self.herdc("plan").err)
 
     def test_what_it_takes(self):
