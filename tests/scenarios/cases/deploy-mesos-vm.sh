@@ -50,9 +50,9 @@ service files {
   on     = ops
   memory = 64MiB
   cpus   = 1
-  args   = ["busybox", "httpd", "-f", "-p", "8080", "-h", "/data"]
+  args   = ["busybox", "httpd", "-f", "-p", "8000", "-h", "/data"]
   init   = true
-  ports { http = 8080 }
+  ports { http = 8000 }
   mounts { "/data" = { volume = published, read_only = true } }
 }
 dhcp kea { on = ops }
@@ -60,9 +60,10 @@ pxe boot { on = ops, source = files, allow HERD4177 because "the test copies the
 END
   sed -n '/^volume zookeeper-data /,/^slaves /p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"
+change cluster.herd 'std.marathon.server {' 'std.marathon.server { launch_timeout = 15min,'
 slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
 log "the core host, and two apps that wait for an agent"
-refused "pending" herdc deploy --yes --limit ops100 "${slow[@]}" --launch-option marathon=--wait=20
+refused "0 of 1 running" herdc deploy --yes --limit ops100 "${slow[@]}" --launch-option marathon=--wait=20
 tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
 
 on ops100 apt-get install --yes --no-install-recommends curl >/dev/null
