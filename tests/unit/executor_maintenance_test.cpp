@@ -122,6 +122,21 @@ TEST_CASE("a reinstallation needs a host that herdc has installed, and that has 
              ContainsSubstring("herdc undrain h3"));
 }
 
+TEST_CASE("an undrain is a manual step only for a host that was drained before") {
+  DeployedShop shop;
+  for (auto& host : shop.cluster.hosts) host.os = {"system", "new", "boot-system", 8069};
+  shop.add<OsReport>("h3");
+  const auto kind = GENERATE(Change::reboot, Change::reinstall);
+  CHECK(shop.maintain({kind, {"h3"}}).notes.empty());
+
+  shop.mark_drained("h3");
+  CHECK_THAT(join(shop.maintain({kind, {"h3"}}).notes, "\n"), ContainsSubstring("herdc undrain h3"));
+  CHECK_THAT(join(shop.plan().notes, "\n"), ContainsSubstring("herdc undrain h3"));
+
+  shop.scope.locked = {"h1", "h2", "h3"};  // the deployment within a reinstallation
+  CHECK(shop.plan().notes.empty());
+}
+
 TEST_CASE("a drained host stays drained") {
   DeployedShop shop;
   shop.mark_drained("h3");

@@ -25,7 +25,8 @@ class HostPlanner {
     if (const auto* owner = report_.find<IdentityReport>(); owner != nullptr && owner->action == take_over) {
       add(TakeOver{}, "take over", owner->changes);
     }
-    if (files->is_drained) {
+    // A reinstallation drains the host only while it runs.
+    if (files->is_drained && !scope_.is_nested()) {
       note(artifact::advice("it is drained; `herdc undrain {}` puts it back", host_.name));
     }
     add_script(SetUpHost{}, *setup);

@@ -238,6 +238,12 @@ class MaintenancePlanner {
     mark(host, HostState::serving);
   }
 
+  /// Ends the maintenance of a host that was drained before the command.
+  void leave_drained(const Host& host) {
+    plan_.notes.push_back(
+        artifact::advice("{0} was drained before; `herdc undrain {0}` puts it back", host.name));
+  }
+
   void plan_undrain(const Host& host) {
     await_services(host);
     put_back(host);
@@ -276,7 +282,8 @@ class MaintenancePlanner {
     add_stage({{Reboot{change_.upgrades}, host.name,
                 change_.upgrades ? "upgrade the packages and reboot" : "reboot"}});
     await_services(host);
-    if (!was_drained) put_back(host);
+    if (!was_drained) return put_back(host);
+    leave_drained(host);
   }
 
   // --- Reinstalling ---
@@ -336,6 +343,7 @@ class MaintenancePlanner {
     if (!was_drained) return put_back(host);
     update_proxies("keep out " + host.name);
     update_scheduler(host, HostState::drained, interrupted_);  // the agent may have registered as a new one
+    leave_drained(host);
   }
 
   const Maintenance& change_;

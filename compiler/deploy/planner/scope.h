@@ -57,6 +57,8 @@ struct Scope {
   bool is_among(const std::string& service, const Names& names) const;
   /// Returns whether a deployment should empty a retired host, but cannot.
   bool misses_retirement() const { return only.empty() && !unretired.empty(); }
+  /// Returns whether this is a step of another command, as the deployment after a reinstallation is.
+  bool is_nested() const { return !locked.empty(); }
   /// Returns whether some hosts are left out.
   bool is_limited() const;
   /// Returns whether a service, job, agent pool or app is deployed. `only` implies replicas, and the jobs

@@ -157,6 +157,7 @@ assert_matches '^node11 +\(os\) .*degraded'
 log "a reinstallation with another image"
 change cluster.herd 'std.host.image }' 'std.host.image, steps = [{ apt = ["tree"] }] }'
 expect 0 workstation herdc reinstall node11 node12 --yes "${slow[@]}"
+! grep -q 'herdc undrain' <<<"$output" || fail "the reinstallation advises an undrain that it has done itself"
 for host in "${nodes[@]}"; do
   answers "$host" || fail "the service on $host does not answer"
   assert_equal "the row" "row of $host" "$(sql "$host" 'select * from notes')"
