@@ -120,6 +120,8 @@ on ops100 sh -c 'rm -r /srv/generated/*' # the first boot needs no server
 switch_on node12 secure-boot disk
 await_console node11 'starting the system on /dev/md'
 for host in "${nodes[@]}"; do await_console "$host" 'first boot has finished'; done
+refused 'no mirror is available' herdc status --limit ops100
+publish
 
 log "the deployment"
 refused /etc/private/link herdc deploy --yes "${accepted[@]}" "${slow[@]}"
