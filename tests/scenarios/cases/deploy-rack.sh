@@ -1,7 +1,7 @@
 # docs/how-to/empty-rack.md and `herdc reinstall`, with herdc's own DHCP, TFTP and HTTP servers on ops100. node11 has a
 # BIOS and a RAID 1 system, and boots from the network first. node12 has UEFI and a data disk, and runs with Secure
 # Boot.
-# A damaged image and a foreign disk change nothing. It needs an idle machine, and about an hour and a half.
+# A damaged image and a foreign disk change nothing. It needs an idle machine, and 40 to 90 minutes.
 # shellcheck source=tests/harness/rigs/virtual_machines.sh
 source "$harness/rigs/virtual_machines.sh"
 require_emulator
