@@ -325,8 +325,13 @@ class Alerts(unittest.TestCase):
 
     def test_a_hanging_job_has_a_message_that_names_its_timeout(self):
         script = (ROOT / "compiler/runtime/job/outcomes.sh").read_text()
-        message = run("bash", "-c", "hours=25 service=nightly\n" + "\n".join(
-            re.findall(r'^ +message\+?=".*', script, re.MULTILINE)) + '\nprintf %s "$service: $message"')
+        lines = [
+            "source compiler/runtime/common/messages.sh",
+            "hours=25 service=nightly",
+            *re.findall(r'^ +message\+?=".*', script, re.MULTILINE),
+            'printf %s "$service: $message"']
+        message = run("bash", "-ec", "\n".join(lines), cwd=ROOT)
+        self.assertIn("`docker stop nightly`", message)
         self.assertIn("`timeout`", message)
         self.demo.fail_check("nightly", "duration", LASTING, message=message)
         self.demo.assert_alert(
