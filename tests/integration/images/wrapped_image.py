@@ -70,7 +70,7 @@ def main(directory):
     assert max(map(len, dockerfile.replace("\t", "").splitlines())) <= 120, dockerfile
     for builder in "docker", "buildah":
         run("generated/wrapped/images/build.sh", "--builder", builder, "--network", "host")
-        image = run("docker", "image", "ls", "--format", "{{.Repository}}:{{.Tag}}", "wrapped/long").split()
+        image = run("docker", "image", "ls", "--format", "{{.Repository}}:{{.Tag}}", "wrapped.invalid/long").split()
         check_image(image[0])
         run("docker", "save", "--output", "image.tar", *image)
         print(run(os.environ["HERDC"], "audit", "--require", "matches", "image.tar"))
