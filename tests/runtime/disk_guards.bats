@@ -75,6 +75,22 @@ END
   assert_output target=/.herd-disks/
 }
 
+@test "a mount point that is filled after the start is a forecast of the status, and no difference" {
+  restore_host empty
+  mount_disk
+  rmdir "$disk/data"
+  write_volume named_volume "$disk" volume=v
+  web
+  touch "$disk/upload"
+  web --status --json --checks
+  assert_output '"action":"keep"' '"is_forecast":true,"name":"guard"'
+  web --dry-run --json --checks
+  assert_output '"action":"replace"'
+  web
+  web --status --json --checks
+  refute_output '"name":"guard"'
+}
+
 check_lost_guard() { # VOLUME PREPARATION OPTION STATUS
   restore_host empty
   mount_disk

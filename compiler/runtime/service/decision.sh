@@ -56,9 +56,13 @@ needs_no_replacement() {
   has_desired_definition "$id" &&
     has_secret_values "$id" &&
     has_identity "$id" &&
-    ! find_unguarded_path "$id" &&
+    ! find_guard_to_add "$id" &&
     can_update_in_place "$id"
 }
+
+# find_guard_to_add ID: works like find_unguarded_path. An empty mount point needs a guard only once a container has
+# written to it, so a correct deployment can leave one out. --status therefore has the check `guard` instead.
+find_guard_to_add() { [[ $mode_option != --status ]] && find_unguarded_path "$1"; }
 
 # is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement or an
 # adoption counts.
@@ -84,7 +88,7 @@ find_definition_changes() {
   present=$REPLY
   without_updatable_flags "$desired_description"
   compare_descriptions "$present" "$REPLY"
-  if find_unguarded_path "$id"; then
+  if find_guard_to_add "$id"; then
     add_change "disk of $REPLY: unguarded -> guarded"
   fi
   has_identity "$id" || find_network_drift "$id"

@@ -19,7 +19,17 @@ check_service_outcomes() {
   fi
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"
+  check_guards "$id"
   declared_checks
+}
+
+# check_guards ID: reports a data disk without which Docker would start an inspected container.
+check_guards() {
+  local path message
+  find_unguarded_path "$1" || return 0
+  path=$REPLY
+  message="$service would start even if the disk of $path were missing; deploy it again to add a guard"
+  report_forecast "$service" guard "$path" "$message"
 }
 
 # Checks the space of each volume that the service or the job writes to.

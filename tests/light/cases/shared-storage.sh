@@ -21,12 +21,15 @@ END
 upload() { on "$1" docker exec web sh -c "echo $2 >/www/$2"; }
 download() { at_switch curl --silent --fail "http://$(address_of "$1"):8080/$2"; }
 deploy
+assert_output 'web would start even if the disk of /mnt/share were missing' # it was empty before the start
 upload ops100 first
 on ops110 docker exec mailer touch /spool/letter
 
 log "a second host serves the same files"
 change cluster.herd '"ops100"' '["ops100", "ops110"]'
 deploy
+assert_output 'disk of /mnt/share: unguarded -> guarded'
+refute_output 'would start even if'
 upload ops110 second
 assert_equal "the downloads" "first second" "$(download ops110 first) $(download ops100 second)"
 
