@@ -17,7 +17,8 @@ data=$WORK/docker-data
 mkdir -p "$WORK/project" "$WORK/debs"
 {
   cat "$integration/schedulers/sample_apps/platform.herd"
-  sed -n "/^# The post's two sample apps/,/^proxy /p" "$root/examples/factual/cluster.herd" | sed '$d'
+  # The database's address is on the proxy, which needs a scheduler. scenarios/deploy-mesos connects through it.
+  sed -n "/^# The post's two sample apps/,/^proxy /p" "$root/examples/factual/cluster.herd" | sed '$d; /DATABASE_URL/d'
 } >"$WORK/project/cluster.herd"
 
 pin_to_mirror "$WORK/project"

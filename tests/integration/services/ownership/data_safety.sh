@@ -108,10 +108,13 @@ call 0 deliver "$release"
 call 1 update "$release" db
 assert_row /run/secrets/password
 
-log "unused images are removed before new files and images arrive"
+log "if the disk is nearly full, unused images are removed before new files and images arrive"
 import_image "tiny:$(printf %032d 1)" --change 'LABEL org.herdc.built-for=shop'
 compile production 's/"sleep", "9999"/"sh", "-c", "\/busybox sleep 4; exit 1"/'
-call 0 deliver "$release"
+# Only the script sees the full disk, so that dockerd can go on working.
+fill_disk='mount -t tmpfs -o size=1m full /var/lib/docker && fallocate --length 1M /var/lib/docker/file'
+expect 0 unshare --mount sh -c "$fill_disk"' && exec "$@"' - \
+  bash "$sent/tree/machines/deploy.sh" "${owner[@]}" "$host" "$token" deliver "$release"
 expect 1 "$docker" image inspect "tiny:$(printf %032d 1)"
 
 log "a crash loop"
