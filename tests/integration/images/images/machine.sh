@@ -213,7 +213,7 @@ assert_bundle_refused "another image" "contains a different image"
 cp "$bundles/other.tar" "$bundles/tool.tar"
 printf '# %s %s\n%s  tool.tar\n' "$first" "$(reference)" "$(sha256sum <"$bundles/tool.tar" | cut -d ' ' -f 1)" \
   >"$bundles/tool.tar.sha256"
-assert_bundle_refused "a mislabelled one" "did not produce image"
+assert_bundle_refused "a mislabelled one" "which is not image $first"
 there without_image
 expect 0 there "$service"
 [[ $(there image_of) == "$first" ]] || fail "the bundle produced the wrong image"
