@@ -45,7 +45,7 @@ printf 'FROM tiny\nLABEL which=usual\n' >"$WORK/two/app/Dockerfile"
 printf 'FROM tiny\nLABEL which=dev\n' >"$WORK/two/app/Dockerfile.dev"
 "$HERDC" build "$WORK/two/cluster.herd" >"$WORK/two.out" 2>&1 || fail "$(cat "$WORK/two.out")"
 "$WORK/two/generated/odd/images/build.sh" >"$WORK/two.out" 2>&1 || fail "$(cat "$WORK/two.out")"
-for pair in usual:odd/app dev:odd/app-dev; do
+for pair in usual:odd.invalid/app dev:odd.invalid/app-dev; do
   found=$("$docker" image ls --filter "label=which=${pair%%:*}" --format '{{.Repository}}' | sort -u) # it has two tags
   [[ $found == "${pair#*:}" ]] || fail "the image from the Dockerfile '${pair%%:*}' is '$found', expected '${pair#*:}'"
 done
