@@ -178,7 +178,7 @@ END
   local first
   first=$(processes slow)
   for _ in 1 2 3; do
-    run workstation herdc status --format json
+    run workstation sh -c 'herdc status --format json 2>/dev/null' # a slow status prints its progress
     ((code != 0)) || fail "the status is good"
     for name in loop huge; do
       jq -e --arg name "$name" \
