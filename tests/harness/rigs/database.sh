@@ -26,7 +26,11 @@ primary() {
     fi
   done
 }
+
+# Patroni promotes only the synchronous replica that it has recorded in etcd, which it does at least two seconds after
+# PostgreSQL has one (patroni/ha.py).
 is_in_sync() {
-  [[ $(sql "$(primary)" \
-    "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication") == '2|1' ]]
+  local host query="SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication"
+  host=$(primary)
+  [[ $(sql "$host" "$query") == '2|1' && $(on "$host" docker exec db patronictl list) == *'Sync Standby'* ]]
 }
