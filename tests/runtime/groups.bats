@@ -270,6 +270,28 @@ check_delay() { # FILE_SYSTEM CHANGES PAUSES
 END
 }
 
+check_undone_change() { # PREPARATION PAUSES
+  add_services
+  stub systemctl
+  stub systemd-escape 'echo mnt-db.mount'
+  eval "$1"
+  # The table has one more container during the first pause, if the file `flicker` exists.
+  stub sleep 'table=$HERD_ROOT/proc/self/mountinfo
+    ((++pauses < 9)) || exit 1
+    sed -i /overlay/d "$table"
+    if ((pauses == 1)) && [[ -e $FAKE/flicker ]]; then echo "1 1 0:1 / /mnt rw - overlay none rw" >>"$table"; fi'
+  run_bash group/watcher 'pauses=0; load_project; set_host ops1; require_ownership; watch_mounts watcher.service'
+  assert_status 0
+  assert_equal "$2" "$(calls 'sleep *' | wc -l)"
+}
+
+@test "the watcher examines a container that has started and failed, although the mounts are as before" {
+  each_row check_undone_change <<'END'
+    touch "$FAKE/flicker"                               | 3
+    docker fake set db state=exited has_start_error=yes | 1
+END
+}
+
 lock_db() { mkdir -p "$HERD_ROOT/run/herd" && exec 6>"$HERD_ROOT/run/herd/shop-db.lock" && flock 6; }
 
 @test "the watcher starts only the containers that Docker has failed to start" {

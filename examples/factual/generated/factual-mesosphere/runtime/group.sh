@@ -547,7 +547,7 @@ watch_mounts() {
   fi
   while sleep 5; do
     previous=$present present=$(<"$table")
-    [[ $present != "$handled" ]] || continue
+    [[ $present != "$handled" ]] || ((postponed > 0)) || continue # a container that came and went may have failed
     # While a deployment replaces one container after another, examining all of them once afterwards is enough.
     if [[ $present != "$previous" ]] && has_same_disks "$present" "$handled" && ((++postponed <= max_delays)); then
       continue
@@ -582,9 +582,10 @@ may_call_docker() { systemctl is-active --quiet docker.service && ! is_shutting_
 
 # resume_containers SERVICE...: starts the inspected containers that Docker has failed to start, and those that the last
 # shutdown has stopped, which `unless-stopped` takes for a manual stop. Docker still refuses one without its disk.
-# Fails if it has skipped one because a script is changing that service.
+# Fails if it must be repeated even if the mounts seem unchanged: it has skipped a container because a script is
+# changing that service, or has started one, which can fail again before anybody has seen its mounts.
 resume_containers() {
-  local id status was_locked=''
+  local id status must_repeat=''
   local -a ids stopped remaining=()
   mapfile -t stopped < <(print_files "${path_of[shut_down]}")
   containers_in_order ids "$@"
@@ -593,8 +594,8 @@ resume_containers() {
     [[ -n ${container[$id.has_start_error]-} ]] || is_listed "$id" "${stopped[@]}" || continue
     status=0
     start_unless_locked "$id" || status=$?
-    if ((status == waiting)); then
-      was_locked=yes
+    if ((status == 0 || status == waiting)); then
+      must_repeat=yes
     fi
     if ((status != 0)) && is_listed "$id" "${stopped[@]}"; then
       remaining+=("$id") # Docker records no error if `docker start` finds that the source of a mount is missing
@@ -603,7 +604,7 @@ resume_containers() {
   if ((${#stopped[@]} > 0)); then # otherwise a shutdown may have just written it
     update_record "${path_of[shut_down]}" "${remaining[@]}"
   fi
-  [[ -z $was_locked ]]
+  [[ -z $must_repeat ]]
 }
 
 # start_unless_locked ID: returns `waiting` if a script has the lock of the container's service.
