@@ -583,7 +583,7 @@ may_call_docker() { systemctl is-active --quiet docker.service && ! is_shutting_
 # resume_containers SERVICE...: starts the inspected containers that Docker has failed to start, and those that the last
 # shutdown has stopped, which `unless-stopped` takes for a manual stop. Docker still refuses one without its disk.
 # Fails if it must be repeated even if the mounts seem unchanged: it has skipped a container because a script is
-# changing that service, or has started one, which can fail again before anybody has seen its mounts.
+# changing that service, or has started one, which can fail again before its mounts are noticed.
 resume_containers() {
   local id status must_repeat=''
   local -a ids stopped remaining=()
