@@ -123,6 +123,8 @@ check_down_server() { # SETTINGS ROUTE FAILED_CHECK
     web/ops1.health=DOWN web/ops2.health=DOWN | plain        | route web
     web/ops2.health=DOWN web/ops2.check=L7OK  | plain        |
     web/ops2.health=DOWN web/ops2.admin=maint | plain        |
+    web/ops2.health=DOWN web/ops2.admin=drain | plain        |
+    web/ops2.health=DOWN web/ops1.admin=drain | plain        | route web
     web/ops2.health=DOWN                      | leader       |
     web/ops2.health=DOWN                      | raw-shutdown | server web/ops2
     web/ops2.health=DOWN                      | raw-expect   | server web/ops2

@@ -196,8 +196,9 @@ are_routes_working() {
 read_failures() {
   local proxy=$1 settled=${2-} failures backends line
   dead_routes=() down_servers=()
-  ask_proxy "$proxy" admin "# pxname,.*|$statistics_line" 'show stat -1 4 -1' || return 1
-  [[ -n $REPLY ]] || return 1
+  ask_proxy "$proxy" admin "$record_line|# pxname,.*|$statistics_line" 'show servers state' 'show stat -1 4 -1' ||
+    return 1
+  [[ $REPLY == *,* ]] || return 1 # only the statistics have commas
   { failures=$(awk -v settled="$settled" "${runtime_files['proxy/failures.awk']}"); } <<<"$REPLY" || return 1
 
   {

@@ -2,13 +2,17 @@
 outages.
 """
 import signal
+import subprocess
 import threading
 import time
+from pathlib import Path
 
-from client import Load, get, servers, status, until
+from client import Load, ask, get, servers, status, until
 from proxy import STOP_SECONDS
 from proxy_backends import Marathon, is_holding, may_finish
 from slots import APP, BACKEND, ONE, THREE, TWO, filled, serving, stay
+
+FAILURES = Path(__file__).parents[4] / "compiler/runtime/proxy/failures.awk"
 
 
 class Held:
@@ -84,6 +88,33 @@ def test_held_connection(plain, marathons):
         assert get(BACKEND).body in ("task 2", "task 3"), "a new request went to the draining task"
     assert held.finish() == "task 1task 1", "the held response is incomplete"
     until(5, "the slot is free", lambda: status(plain.run)[BACKEND, slot].startswith("MAINT"))
+
+
+def failures(proxy):
+    """Returns the dead routes and the failed servers that `herdc status` would report."""
+    responses = ask("show servers state;show stat -1 4 -1", proxy.run)
+    return subprocess.run(["awk", "-f", FAILURES], input=responses, text=True, capture_output=True,
+                          check=True).stdout.split()
+
+
+def test_held_connection_of_a_lost_task(plain, marathons):
+    """A task that is gone is no failure, and cannot keep its route alive, although it still has a connection."""
+    set_tasks(marathons, ("cow1", True))
+    until(10, "one task", serving(plain, ONE))
+    [slot] = filled(plain)
+    held = Held()
+    set_tasks(marathons, ("cow1", False))
+    until(10, "a route without a server", lambda: BACKEND in failures(plain))
+
+    set_tasks(marathons, ("cow1", True), ("cow2", True))
+    until(10, "both tasks", serving(plain, ONE, TWO))
+    ask(f"set server {BACKEND}/{slot} check-port 1", plain.run)
+    until(10, "a failed server", lambda: f"{BACKEND}/{slot}" in failures(plain))
+    set_tasks(marathons, ("cow2", True))
+    until(10, "no failure", lambda: not {BACKEND, f"{BACKEND}/{slot}"} & set(failures(plain)))
+    assert status(plain.run)[BACKEND, slot] == "DOWN", status(plain.run)
+    ask(f"set server {BACKEND}/{slot} check-port 0", plain.run)
+    held.finish()
 
 
 def test_slot_used_again(plain, marathons):
