@@ -144,7 +144,7 @@ test_rollback() {
 # After scaling down, a stopped instance keeps its volume. An update must use the right one, or be refused with advice.
 test_scaling() {
   local -a options
-  change cluster.herd 'instances = 1' 'instances = 2'
+  change cluster.herd 'instances = 1, mounts' 'instances = 2, mounts'
   update
   change cluster.herd 'instances = 2, mounts' 'instances = 1, mounts'
   update
