@@ -3,7 +3,8 @@
 # The guarantees of docs/concepts/guarantees.md, tested through `herdc deploy` by what a user sees: responses under
 # load, data and running processes. An engine's scenario starts its machines, writes the declarations of the cluster,
 # and calls `test_guarantees`. It lists its agents in `agents`. The cases that need two of them are skipped if it has
-# only one. An engine that gives each app a DNS name sets `name_of_client` to that of the app `client`.
+# only one. An engine that gives each app a DNS name sets `name_of_client` to that of the app `client`. One
+# whose jobs run on Chronos sets `batch_app` to the name of that app.
 
 get() { # APP [PATH]
   at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.com" "http://$(address_of ops100)/${2-}"
@@ -228,6 +229,11 @@ names_agent() { [[ $(on workstation herdc status --limit ops100 --format json ||
 test_partition() {
   local agent single before
   local -a options
+  if [[ -n ${batch_app-} ]]; then
+    # Failover needs a second Chronos (see docs/limitations.md). Until now, a drain would have had no agent for it.
+    change cluster.herd 'chronos.app { instances = 1' 'chronos.app { instances = 2'
+    update
+  fi
   assert_no_failed_request
   kill "$(<"$WORK/load")"
   single=$(processes lone)
