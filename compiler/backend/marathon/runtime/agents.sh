@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Probing and draining Mesos agents. Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
-import launcher/current launcher/http launcher/json launcher/options launcher/process launcher/retries
+import common/messages launcher/current launcher/http launcher/json launcher/options launcher/process launcher/retries
 import launcher/tables
 
 # agent_answers HOST: an agent with TLS closes the connection, for which curl exits with status 52 or 56.
@@ -32,12 +32,12 @@ use_mesos() {
   reset_login 'the masters require a login, so drain the agent manually'
 }
 
-# Writes the agent to $work/agent, or `null` if it is not registered.
+# Writes all agents to $work/agents, and this one to $work/agent, or `null` if it is not registered.
 fetch_agent() {
-  fetch agent /master/slaves
-  edit agent --arg name "$id" --arg address "$agent_address" '[.slaves[]
+  fetch agents /master/slaves
+  query agents --arg name "$id" --arg address "$agent_address" '[.slaves[]
     | select(.hostname == $name or (.hostname | startswith($name + ".")) or (.pid | contains("@\($address):")))]
-    | max_by(.registered_time)'
+    | max_by(.registered_time)' >"$work/agent" || abort "$failed" "cannot process the state of $id"
 }
 
 # call_for_agent TYPE
@@ -46,7 +46,46 @@ call_for_agent() {
   api POST /api/v1 request
 }
 
+# Keeps new tasks off the agent. This is a subshell, so that the further requests go to Marathon again.
+deactivate_agent() (
+  use_mesos
+  fetch_agent
+  holds agent '. == null or .deactivated' || call_for_agent DEACTIVATE_AGENT
+)
+
+# Succeeds if apps could run elsewhere, but are healthy only on the agent. Writes them to $work/confined.
+has_confined_apps() {
+  fetch confined '/v2/apps?embed=apps.tasks' '.apps | type == "array"'
+  edit confined --slurpfile agent "$work/agent" '[.apps[] | select(is_confined_to($agent[0].id))]'
+  holds confined 'length > 0'
+}
+
+# Mesos stops all tasks of a drained agent at once. So each app that has all of its tasks there first moves one of them.
+# An app that fits nowhere else must not prevent the drain, so this gives up after half of the time.
+spread_confined_apps() {
+  local task last_moment=$((SECONDS + wait_seconds / 2))
+  holds agents --slurpfile agent "$work/agent" \
+    '$agent[0] and any(.slaves[]; .active and (.deactivated | not) and .id != $agent[0].id)' || return 0
+  has_confined_apps || return 0
+
+  for task in $(query_names confined '.[] | "\(.id[1:])/tasks/\(first_task_to_move.id)"'); do
+    log "moving a task of /${task%/tasks/*} first"
+    api DELETE "/v2/apps/$task"
+  done
+  while has_confined_apps; do
+    if ((SECONDS >= last_moment)); then
+      log "no task is healthy on another agent: $(query confined 'map(.id) | join(", ")')"
+      return 0
+    fi
+    sleep 1
+  done
+  sleep "${given[monitor]}" # for the proxies to find the new tasks
+}
+
 engine_drain() {
+  deactivate_agent || exit
+  spread_confined_apps
+
   use_mesos
   fetch_agent
   holds agent '. == null or .drain_info' || call_for_agent DRAIN_AGENT

@@ -44,6 +44,17 @@ def is_stalled:
     and all(.tasks[]?; (is_current($app) and is_alive) or state == "TASK_KILLING" | not)
     and running != [];
 
+# Tests whether an app has several instances that may move, and has healthy tasks only on the agent with this ID.
+def is_confined_to($agent):
+  . as $app
+  | .instances > 1 and (is_bound | not) and ([running[] | select(passes($app)).slaveId] | unique) == [$agent];
+
+# Outputs the task that such an app misses least, unless one is already missing.
+def first_task_to_move:
+  . as $app
+  | select((running | length) >= .instances and (is_deploying | not))
+  | running | min_by(passes($app));
+
 # Outputs the IDs of the new tasks that are not healthy, provided that an old one is, and that they may move.
 def failed_tasks:
   . as $app
