@@ -12,10 +12,11 @@ write_app() {
 }
 
 # Answers like Marathon and a master with the agents cow1 and $peer. If `fits` is set, a killed task moves to $peer.
+# A task that is staging runs from the next request on.
 fake_api='api() {
   case "$server $1 $2" in
     "Marathon GET /v2/info") echo "{\"marathon_config\": {\"mesos_leader_ui_url\": \"http://master\"}}" ;;
-    "Marathon GET /v2/apps?"*) cat "$FAKE/marathon" ;;
+    "Marathon GET /v2/apps?"*) cat "$FAKE/marathon" && edit marathon "del(.apps[].tasks[].state)" ;;
     "Marathon DELETE "*)
       log_call change kill "${2##*/}"
       edit marathon --arg task "${2##*/}" --arg peer "$peer" --arg fits "$fits" \
@@ -34,9 +35,10 @@ fake_api='api() {
 check_drain() { # HOSTS FILTER SETTINGS KILLED TEXT
   write_app "$1" "$2"
   stub getent false
+  stub sleep 'SECONDS=$((SECONDS + 100))'
   run_bash marathon/agents "$fake_api; peer=cow2 fits=yes; $3"'
     work=$FAKE; add_definitions marathon/tasks.jq; use_server Marathon /; schedulers=(marathon)
-    given[monitor]=0; set_current_agent cow1; start_deadline 4; engine_drain'
+    given[monitor]=0; set_current_agent cow1; start_deadline 600; engine_drain'
   assert_status 0
   assert_equal "DEACTIVATE_AGENT,${4:+kill $4,}DRAIN_AGENT" "$(calls 'change *' | cut -d ' ' -f 2- | paste -s -d ,)"
   assert_output "$5"
@@ -44,13 +46,15 @@ check_drain() { # HOSTS FILTER SETTINGS KILLED TEXT
 
 @test "an app with all of its tasks on the agent moves one before the drain" {
   each_row check_drain <<'END'
-    cow1 cow1 |                                               |       | t0 | moving a task of /web first
-    cow1 cow1 | .tasks[1].healthCheckResults[0].alive = false | fits= | t1 | moving a task of /web first
-    cow1 cow1 |                                               | fits= | t0 | no task is healthy on another agent: /web
-    cow1      |                                               |       |    | no task is healthy on another agent: /web
-    cow1 cow2 |                                               |       |    |
-    cow1 cow1 |                                               | peer= |    |
-    cow1      | .instances = 1                                |       |    |
-    cow1 cow1 | .container.volumes = [{persistent: {}}]       |       |    |
+    cow1 cow1 |                                         |       | t0 | moving a task of /web first
+    cow1 cow1 | .tasks[1].state = "TASK_STAGING"        |       | t0 | moving a task of /web first
+    cow1 cow1 | .tasks[1].healthCheckResults = []       | fits= | t1 | moving a task of /web first
+    cow1 cow1 |                                         | fits= | t0 | no task is healthy on another agent: /web
+    cow1 cow2 | .tasks[1].healthCheckResults = []       |       |    | no task is healthy on another agent: /web
+    cow1      |                                         |       |    | no task is healthy on another agent: /web
+    cow1 cow2 |                                         |       |    |
+    cow1 cow1 |                                         | peer= |    |
+    cow1      | .instances = 1                          |       |    |
+    cow1 cow1 | .container.volumes = [{persistent: {}}] |       |    |
 END
 }

@@ -60,32 +60,38 @@ has_confined_apps() {
   holds confined 'length > 0'
 }
 
-# Mesos stops all tasks of a drained agent at once. So each app that has all of its tasks there first moves one of them.
-# An app that fits nowhere else must not prevent the drain, so this gives up after half of the time.
+# Mesos stops all tasks of a drained agent at once. So each app that has all of its tasks there first moves one of them,
+# also if the last one is still arriving from an agent that was drained before. An app that fits nowhere else must not
+# prevent the drain, so this gives up after half of --wait.
 spread_confined_apps() {
-  local task last_moment=$((SECONDS + wait_seconds / 2))
+  local task app last_moment=$((SECONDS + wait_seconds / 2))
+  local -A has_moved=()
   holds agents --slurpfile agent "$work/agent" \
     '$agent[0] and any(.slaves[]; .active and (.deactivated | not) and .id != $agent[0].id)' || return 0
   has_confined_apps || return 0
 
-  for task in $(query_names confined '.[] | "\(.id[1:])/tasks/\(first_task_to_move.id)"'); do
-    log "moving a task of /${task%/tasks/*} first"
-    api DELETE "/v2/apps/$task"
-  done
-  while has_confined_apps; do
-    if ((SECONDS >= last_moment)); then
-      log "no task is healthy on another agent: $(query confined 'map(.id) | join(", ")')"
+  while ((SECONDS < last_moment)); do
+    for task in $(query_names confined '.[] | "\(.id[1:])/tasks/\(first_task_to_move.id)"'); do
+      app=/${task%/tasks/*}
+      [[ -z ${has_moved[$app]-} ]] || continue
+      has_moved[$app]=yes
+      log "moving a task of $app first"
+      api DELETE "/v2/apps/$task"
+    done
+    sleep 2
+    if ! has_confined_apps; then
+      sleep "${given[monitor]}" # for the proxies to find the new tasks
       return 0
     fi
-    sleep 1
   done
-  sleep "${given[monitor]}" # for the proxies to find the new tasks
+  log "no task is healthy on another agent: $(query confined 'map(.id) | join(", ")')"
 }
 
 engine_drain() {
   deactivate_agent || exit
   spread_confined_apps
 
+  start_deadline "$wait_seconds"
   use_mesos
   fetch_agent
   holds agent '. == null or .drain_info' || call_for_agent DRAIN_AGENT

@@ -49,10 +49,10 @@ def is_confined_to($agent):
   . as $app
   | .instances > 1 and (is_bound | not) and ([running[] | select(passes($app)).slaveId] | unique) == [$agent];
 
-# Outputs the task that such an app misses least, unless one is already missing.
+# Outputs the task that such an app misses least, unless one is missing or already on another agent.
 def first_task_to_move:
   . as $app
-  | select((running | length) >= .instances and (is_deploying | not))
+  | select((running | length) >= .instances and (running | unique_by(.slaveId) | length) == 1 and (is_deploying | not))
   | running | min_by(passes($app));
 
 # Outputs the IDs of the new tasks that are not healthy, provided that an old one is, and that they may move.
