@@ -236,10 +236,12 @@ groups:
           label_replace(herd:check{check=~"route|server", subject!=""}, "route", "$1", "subject", "([^/]*).*")
             unless on (service, route) herd:optional_route
         labels: { kind: route, cause: routes }
+      # All other checks of a service or a job, whatever their subject.
       - record: herd:symptom
         expr: |
           label_replace(
-            herd:check{subject=""} * on (instance, service) group_left (cause) herd:monitored,
+            (herd:check{subject=""} or herd:check{check!~"space|mount|route|server"})
+              * on (instance, service) group_left (cause) herd:monitored,
             "cause", "checks of $1", "cause", "(.*)"
           )
         labels: { kind: check }

@@ -192,6 +192,14 @@ class Alerts(unittest.TestCase):
         self.shop.fail_check("db", "archive", CAUSE, ["ops100"])
         self.shop.assert_messages("service db", "service web", "checks of service db")
 
+    def test_each_check_of_a_volume_has_a_message(self):
+        causes = {"space": "disks of ops100", "mount": "disks of ops100", "data": "checks of service db",
+                  "guard": "checks of service db", "unforeseen": "checks of service db"}
+        for check, cause in causes.items():
+            timeline = Timeline(self.projects["database"]).fail_check("db", check, CAUSE, ["ops100"], "/srv/db")
+            with self.subTest(check):
+                timeline.assert_messages(cause)
+
     def test_a_failover_has_a_message_only_if_it_does_not_end(self):
         self.shop.power_off("ops110", range(6, 40)).fail_check("edge", "route", range(5, 12), subject="port:5000")
         self.shop.assert_messages("hosts")
