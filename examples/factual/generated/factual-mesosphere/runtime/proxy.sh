@@ -497,7 +497,18 @@ use_next_route() {
   fi
 
   point_server "$server" "$target"
-  command_servers 'disable health %s;set server %s health up' "$server" # the proxy still has the previous check
+  command_servers 'disable health %s' "$server" # the proxy still has the previous check
+  # A check that has already begun would mark the server as down again, and no later one would correct that.
+  wait_until "$seconds" has_no_running_check "$server" || true
+  set_servers 'health up' "$server"
+}
+
+# has_no_running_check SERVER: an odd srv_check_state means that a check is running.
+has_no_running_check() {
+  local server=$1 check_state
+  read_backend "$server" || return 0
+  read -r _ _ _ _ _ _ _ _ _ _ _ _ _ check_state _ <<<"${server_record[$server]-}"
+  [[ $check_state != *[13579] ]]
 }
 
 # restore_routes SERVER...: undoes use_next_route, for a service that returns to its previous version.
