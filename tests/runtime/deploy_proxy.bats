@@ -409,6 +409,13 @@ END
   deploy resume 2 failed
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
   refute_called 'send_checks *:81 *'
+
+  restore_host drained
+  set_haproxy 'web/ops1.check=* L4CON' # the previous check is running, and ends during the first pause
+  stub sleep 'log_call haproxy the check ends; echo "ha[web/ops1.check]=L7STS" >>"$FAKE/haproxy"'
+  deploy resume 60
+  assert_changes \
+    'web/ops1 addr 10.0.0.1 port 81; disable health web/ops1; the check ends; web/ops1 health up; web/ops1 state ready'
 }
 
 @test "the server of a route that moves to the updated service stays with its present one" {
