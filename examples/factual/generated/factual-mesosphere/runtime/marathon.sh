@@ -96,7 +96,7 @@ spread_confined_apps() {
 }
 
 engine_drain() {
-  deactivate_agent || exit
+  deactivate_agent
   spread_confined_apps
 
   start_deadline "$wait_seconds"
