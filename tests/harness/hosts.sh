@@ -150,4 +150,9 @@ END
 kill_dockerd() { on "$1" sh -c 'kill -KILL "$(cat /var/run/docker.pid)" && rm -f /var/run/docker*.pid'; }
 
 disconnect() { at_switch ip link set "$1" down; }
-connect() { at_switch ip link set "$1" up; }
+
+# connect HOST: an ARP request from before may still time out, which would fail the next connection.
+connect() {
+  at_switch ip link set "$1" up
+  on "$1" ip neighbour flush nud incomplete nud failed
+}
