@@ -21,7 +21,13 @@ jq --raw-output '.[] | select(.command | test(" -o compiler/")) | select(.file |
   | [.file, (.command | match("(-[ID]|-isystem )[^ ]+"; "g").string | select(. != "-isystem /usr/include"))]
   | join(" ")' \
   "${HERDC%/*}/compile_commands.json" >"$WORK/units"
-(($(wc -l <"$WORK/units") > 30)) || fail "compile_commands.json lists too few sources"
+
+# A unity build includes the sources from other files. static_libraries.cpp is only for the static build on Linux.
+cut -d ' ' -f 1 "$WORK/units" | tee "$WORK/compiled" | xargs cat | grep '^#include' >"$WORK/included"
+while read -r file; do
+  grep -qF "$file" "$WORK/compiled" "$WORK/included" || fail "$file would not be compiled"
+done < <(cd "$root" && find compiler -name '*.cpp' ! -name static_libraries.cpp)
+
 cd "$WORK" # zig writes the objects here
 # Debian 12's Boost would use std::unary_function, which libc++ has removed.
 xargs -L 1 -P "$(nproc)" "$zig" c++ -target aarch64-macos -std=c++20 -O0 -g0 -fno-sanitize=all -w \
