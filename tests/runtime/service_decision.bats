@@ -197,6 +197,16 @@ END
   assert_web_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
 }
 
+@test "an update reports how much longer a new container must keep running" {
+  docker fake set web cpus=5 started=2999-01-01T00:00:00.5Z # as if the clock had been set back
+  web --json
+  assert_output '"monitor_seconds":"10"'
+
+  docker fake set web cpus=5 started=2020-01-01T00:00:00.5Z
+  web --json
+  assert_output '"running":true,"action":"update in place"'
+}
+
 @test "an update in place is undone if the container is unhealthy, except for a raised limit" {
   local raised=${present//256m/512m}
   write_service web "${raised/cpus=1/cpus=0.01} web:1 a b"

@@ -14,6 +14,8 @@ namespace {
 
 /// Executes a rolling update of `web`, and records each call as "OPERATION@HOST".
 struct FakeRollout : remote::Transport {
+  using Clock = std::chrono::steady_clock;
+
   explicit FakeRollout(int host_count) : shop(host_count) { shop.restart_web(); }
 
   Result<platform::ProgramResult> run(const Deployment::Host& host, const remote::Command& command) override {
@@ -27,12 +29,14 @@ struct FakeRollout : remote::Transport {
       return platform::ProgramResult{
           status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
     }
-    const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
+    if (call.starts_with("update@")) updated_at = Clock::now();
+    const bool has_crashed = call == crashed && std::ranges::count(calls, call) >= crash_at &&
+                             Clock::now() - updated_at >= crash_delay;
     std::string lines;
     for (const auto& name : call.starts_with("probe@") ? Words{"edge", "web"} : Words{""}) {
-      lines +=
-          fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, "restart_count": "{}"}})",
-                      name, restarts);
+      lines += fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, )"
+                           R"("restart_count": "{}", "monitor_seconds": "{}"}})",
+                           name, has_crashed ? "1" : "", monitor_seconds);
       lines += "\n";
     }
     return platform::ProgramResult{status_of(call), lines, ""};
@@ -45,7 +49,7 @@ struct FakeRollout : remote::Transport {
     for (const auto* path : {backend::host_script, "haproxy/edge.routes"}) {
       tree.artifacts[path] = {};
     }
-    const Settings settings{.wait_seconds = 0};
+    const Settings settings{.wait_seconds = wait_seconds};
     auto plan = shop.plan();
     const Hosts hosts(shop.scope, tree, settings, *this);
     ImageArchives archives("", hosts);
@@ -63,8 +67,12 @@ struct FakeRollout : remote::Transport {
   std::function<int(const std::string& call)> status_of = [](const auto&) { return 0; };
   std::function<std::string()> dead_routes;  ///< returns JSON strings; if unset, the proxy is down at first
   bool proxy_starts = true;
-  std::string crashed;  ///< the call that reports a restart,
-  int crash_at = 1;     ///< from this repetition on
+  std::string crashed;                  ///< the call that reports a restart,
+  int crash_at = 1;                     ///< from this repetition on,
+  std::chrono::seconds crash_delay{0};  ///< but only this long after the last update
+  Clock::time_point updated_at;
+  int monitor_seconds = 0;  ///< as the hosts report them
+  int wait_seconds = 0;
   std::mutex mutex;
   Words calls;
 };
@@ -151,6 +159,15 @@ TEST_CASE("a container that crashes after its health check ends the update") {
   rollout.crash_at = repetition;
   CHECK_FALSE(rollout.succeeds());
   CHECK(rollout.updates() == updates);
+}
+
+TEST_CASE("the final check waits for a crash of the newest container, but no longer than --wait") {
+  FakeRollout rollout(1);
+  rollout.wait_seconds = 1;
+  rollout.monitor_seconds = GENERATE(1, 1'000'000);
+  rollout.crashed = "run@h1";
+  rollout.crash_delay = std::chrono::seconds(1);
+  CHECK_FALSE(rollout.succeeds());
 }
 
 TEST_CASE("the updated services of a host are checked with one call") {

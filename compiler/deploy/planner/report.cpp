@@ -115,6 +115,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("adopts", line.adopts);
   read("image", line.image);
   read("restart_count", line.restart_count);
+  read("monitor_seconds", line.monitor_seconds);
   read("last_run", line.last_run);
   read("last_success", line.last_success);
   read("next_run", line.next_run);

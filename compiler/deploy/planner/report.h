@@ -94,6 +94,7 @@ struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
   ReportedReference image;
   std::string restart_count;
+  std::int64_t monitor_seconds = 0;  ///< after an update, how much longer the container must keep running
   std::string last_run, last_success, next_run;
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;

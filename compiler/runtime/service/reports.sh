@@ -1,7 +1,12 @@
 # shellcheck shell=bash
 # The report about a service or a job; see docs/reference/host-reports.md.
-import common/report docker/containers docker/images service/container/changes service/container/containers
-import service/container/image service/container/settings service/inputs/reload service/volumes/data_guards
+import common/report common/waiting docker/containers docker/images service/container/changes
+import service/container/containers service/container/image service/container/settings service/inputs/reload
+import service/volumes/data_guards
+
+# The uptime that a deployment requires of a new container, because a program may pass its first health check and then
+# crash. The caller waits for it once, after all updates. Nomad's `min_healthy_time` has the same default.
+readonly monitor_seconds=10
 
 missing_images=() # the references of the service's images that this host lacks
 
@@ -11,6 +16,16 @@ report_process() {
     report_flag running
   fi
   report_string restart_count "${container[$1.restarts]#0}"
+}
+
+# report_monitor_time ID: adds for how many more seconds an inspected container must keep running.
+report_monitor_time() {
+  is_running "$1" || return 0
+  seconds_since "${container[$1.started]}"
+  local uptime=$((REPLY > 0 ? REPLY : 0)) # the clock may have been set back
+  if ((uptime < monitor_seconds)); then
+    report_string monitor_seconds "$((monitor_seconds - uptime))"
+  fi
 }
 
 report_missing_images() {

@@ -322,6 +322,9 @@ commit_action() {
     flush_action "$id"
   fi
   report_process "$id"
+  if [[ $committed != keep:unchanged || ${options[trial]} == judge ]]; then
+    report_monitor_time "$id"
+  fi
   print_service_report "$action"
 }
 

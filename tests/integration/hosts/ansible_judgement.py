@@ -53,6 +53,8 @@ CASES = {
     "narrow_path": case("failure", check("", "mtu", subject="a")),
     "path_to_excluded_host": case("warning", check("", "mtu", subject="b")),
     "crash_loop": case("recoverable", report("service", "db", action="keep", health="crash loop")),
+    "restart_during_update": case("nothing", report("service", "edge", health="healthy", restart_count="1")),
+    "crash_after_update": case("failure", report("service", "edge", health="healthy", restart_count="2")),
     "drift": case("failure", report("service", "db", action="replace", health="healthy", changes=["image"])),
     "failed_job": case("failure", report("job", "export", action="keep", health="failed")),
     "failed_manual_job": case("warning", report("service", "restore", action="keep", health="failed")),
@@ -106,8 +108,9 @@ def inventory():
             "herd_answer": {"rc": one["status"], "stdout_lines": [json.dumps(line) for line in one["reports"]]},
         }
     shared = {"herd_cluster": CLUSTER, "herd_selected": ["a"], "herd_outdated_secrets": [],
-              "herd_changes_tunnel": False}
-    return {"cases": {"hosts": cases, "vars": shared}, "herd_hosts": {"hosts": {"a": {}, "b": {}}}}
+              "herd_changes_tunnel": False, "herd_coordinator": "a"}
+    coordinator = {"herd_monitored": [{"name": "edge", "host": "a", "restart_count": "1"}]}
+    return {"cases": {"hosts": cases, "vars": shared}, "herd_hosts": {"hosts": {"a": coordinator, "b": {}}}}
 
 
 def check_cases(program):

@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/waits/wait.h"
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/assert.h"
 
@@ -22,6 +23,10 @@ HostClient::Script script_of(const UpdateService& update) {
 void Updates::add(Step& step, const ServiceReport& container) {
   const std::lock_guard lock(mutex_);
   updates_.push_back({&step, &update_of(step), container.restart_count});
+
+  // A host must not be able to delay a deployment for good.
+  const auto seconds = std::clamp<std::int64_t>(container.monitor_seconds, 0, hosts_.settings.wait_seconds);
+  monitored_until_ = std::max(monitored_until_, Clock::now() + std::chrono::seconds(seconds));
 }
 
 void Updates::recheck_before(const Batch& batch) {
@@ -37,7 +42,11 @@ void Updates::recheck_before(const Batch& batch) {
 }
 
 void Updates::recheck_all(const Examiner& examine) const {
-  recheck(updates_, examine);
+  if (const auto remaining = monitored_until_ - Clock::now(); remaining > Clock::duration::zero()) {
+    const Wait wait(progress_.emit, "", "waiting to see that the new containers keep running");
+    platform::pause(std::chrono::ceil<std::chrono::milliseconds>(remaining));
+  }
+  if (!was_interrupted()) recheck(updates_, examine);
 }
 
 void Updates::recheck(const std::vector<Update>& updates, const Examiner& examine) const {

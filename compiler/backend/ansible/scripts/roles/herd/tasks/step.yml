@@ -59,6 +59,14 @@
         - name: Note the deployed service
           ansible.builtin.set_fact:
             herd_done: "{{ herd_done + [[herd_step.name, herd_step.host]] }}"
+            herd_monitored: "{{ herd_monitored + ([herd_container] if 'running' in herd_new_state else []) }}"
+          vars:
+            herd_new_state: "{{ herd_applied.results[0].stdout_lines | select | map('from_json') | list | combine }}"
+            herd_container:
+              name: "{{ herd_step.name }}"
+              host: "{{ herd_step.host }}"
+              restart_count: "{{ herd_new_state.get('restart_count', 0) }}"
+              until: "{{ now().timestamp() + [herd_new_state.get('monitor_seconds', 0) | int, herd_wait | int] | min }}"
           when: herd_step.kind == 'service' and 0 in herd_applied.results | map(attribute='rc')
 
         - name: Note the launched apps

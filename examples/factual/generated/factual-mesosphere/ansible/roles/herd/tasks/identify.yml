@@ -83,6 +83,7 @@
     herd_examined: {}
     herd_steps: []
     herd_done: []
+    herd_monitored: []
     herd_launched: []
     herd_failures: []
     herd_warnings: []

@@ -42,6 +42,15 @@
     loop_var: herd_name
     index_var: herd_index
 
+# A program may pass its first health check and then crash, which judge.yml detects.
+- name: Wait to see that the new containers keep running
+  ansible.builtin.pause:
+    seconds: "{{ herd_seconds_left }}"
+  vars:
+    herd_until: "{{ herd_monitored | map(attribute='until') | map('float') | max }}"
+    herd_seconds_left: "{{ (herd_until | float - now().timestamp()) | round(method='ceil') | int }}"
+  when: herd_monitored | length > 0 and herd_seconds_left | int > 0
+
 # A new service may pass its checks only once the others have started. judge.yml covers the earlier failures.
 - name: Verify the deployment
   block:

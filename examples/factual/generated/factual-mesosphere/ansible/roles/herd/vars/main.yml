@@ -108,6 +108,7 @@ herd_findings: >-
   {%- set healthy = ['healthy', 'running', 'completed', 'succeeded', 'scheduled', 'manual'] -%}
   {%- set idle = reports | selectattr('kind', '==', 'service') | selectattr('health', 'defined')
                  | selectattr('health', 'in', ['absent', 'stopped']) | map(attribute='resource') | list -%}
+  {%- set monitored = hostvars[herd_coordinator].herd_monitored | selectattr('host', '==', herd_host) | list -%}
   {%- set dependents = herd_judged | map(attribute='name') | difference(idle) -%}
 
   {%- macro add(report, text, is_warning=false, may_recover=false) -%}
@@ -142,8 +143,12 @@ herd_findings: >-
     {%- set entry = entries.get(report.resource, {}) if report.kind == 'service' else {} -%}
     {%- set is_job = report.kind == 'job' or 'job' in entry -%}
     {%- set differences = report.get('changes', []) + report.get('drained', []) | map('regex_replace', '$', ' is still drained') | list -%}
+    {%- set updates = monitored | selectattr('name', '==', report.resource) | list if entry else [] -%}
+    {%- set has_restarted = updates and report.get('restart_count', 0) | int > updates[-1].restart_count | int -%}
     {%- if 'error' in report -%}
       {%- set _ = add(report, 'it cannot be examined: ' ~ report.error, is_warning=not is_selected) -%}
+    {%- elif has_restarted and report.health != 'completed' -%}
+      {%- set _ = add(report, 'it has crashed after its update') -%}
     {%- elif report.get('health', 'healthy') not in healthy -%}
       {%- set text = (['its state is `%s`' % report.health] + report.get('notes', [])) | join('; ') -%}
       {%- set _ = add(report, text, is_warning=entry.get('job') == 'manual', may_recover=not is_job and report.resource not in idle) -%}
