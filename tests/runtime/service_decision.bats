@@ -86,6 +86,7 @@ END
 }
 
 @test "an unchanged service is left alone, without waiting" {
+  docker fake set web started=2020-01-01T00:00:00.5Z
   web --json
   assert_status 0
   assert_web_report '"running":true,"action":"keep"'
@@ -197,14 +198,10 @@ END
   assert_web_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
 }
 
-@test "an update reports how much longer a new container must keep running" {
-  docker fake set web cpus=5 started=2999-01-01T00:00:00.5Z # as if the clock had been set back
+@test "a run reports how much longer a new container must keep running, even if an earlier run has started it" {
+  docker fake set web started=2999-01-01T00:00:00.5Z # as if the clock had been set back
   web --json
   assert_output '"monitor_seconds":"10"'
-
-  docker fake set web cpus=5 started=2020-01-01T00:00:00.5Z
-  web --json
-  assert_output '"running":true,"action":"update in place"'
 }
 
 @test "an update in place is undone if the container is unhealthy, except for a raised limit" {

@@ -322,9 +322,7 @@ commit_action() {
     flush_action "$id"
   fi
   report_process "$id"
-  if [[ $committed != keep:unchanged || ${options[trial]} == judge ]]; then
-    report_monitor_time "$id"
-  fi
+  report_monitor_time "$id" # also without a change: an earlier run may have started it and waited for its peers
   print_service_report "$action"
 }
 
