@@ -49,7 +49,13 @@ trace=(strace --follow-forks --quiet=all --trace=execve --signal=none --string-l
 servers=$(pgrep -d , --ns "${machine_pid[ops100]}" --nslist pid -x 'systemd|sshd|dockerd|containerd')
 start server-commands "${trace[@]}" --attach="$servers"
 tracer=$started
-on workstation "${trace[@]}" --seccomp-bpf --daemonize --output=/root/commands herdc deploy --yes --verbose \
+install -D /dev/stdin "$home/logging/ssh" <<'END' # herdc shows the messages of ssh only if it fails
+#!/bin/sh
+exec /usr/bin/ssh -E /root/ssh.log "$@"
+END
+# shellcheck disable=SC2016 # expanded by the shell on the workstation
+on workstation sh -c 'PATH=/root/logging:$PATH exec "$@"' - \
+  "${trace[@]}" --seccomp-bpf --daemonize --output=/root/commands herdc deploy --yes --verbose \
   --ssh-option LogLevel=DEBUG3 >"$WORK/verbose.log" 2>&1 ||
   fail "the deployment failed: $(tail -n 30 "$WORK/verbose.log")"
 stop "$tracer"
@@ -57,7 +63,8 @@ assert_delivered
 assert_equal "the users of the secrets" "ops100/web ops100/worker ops110/web ops110/worker ops120/web" \
   "$(restarted "$before")"
 
-assert_no_secret "the verbose output" "debug3:" <"$WORK/verbose.log"
+assert_no_secret "the verbose output" "ops100 |   secret from-env: changed" <"$WORK/verbose.log"
+assert_no_secret "the log of ssh" "debug3:" <"$home/ssh.log"
 assert_no_secret "a command line on the workstation" '"ssh"' <"$home/commands"
 assert_no_secret "a command line on the server" core/web.sh <"$WORK/server-commands.log"
 on ops100 journalctl --output=export | assert_no_secret "the journal" COMMAND=
