@@ -15,9 +15,8 @@ assert_output 'has no healthy server'
 undo_edits
 
 log "a version crashes after its checks have passed"
-change cluster.herd 'env { VERSION = "wiki" }' \
-  'args = ["sh", "-c", "httpd -p 8080 -h /tmp; touch /tmp/index.html; sleep 8"]'
+change cluster.herd '"independent"' '"independent", args = ["sh", "-c", "sleep 8; exit 1"]'
 play 2
-assert_output 'ops110: wiki: it has crashed after its update'
+assert_output 'ops100: db: it has crashed after its update'
 undo_edits
 play 0
