@@ -66,7 +66,7 @@ assert_equal "the users of the secrets" "ops100/web ops100/worker ops110/web ops
 assert_no_secret "the verbose output" "ops100 |   secret from-env: changed" <"$WORK/verbose.log"
 assert_no_secret "the log of ssh" "debug3:" <"$home/ssh.log"
 assert_no_secret "a command line on the workstation" '"ssh"' <"$home/commands"
-assert_no_secret "a command line on the server" core/web.sh <"$WORK/server-commands.log"
+assert_no_secret "a command line on the server" secrets/web.next/from-env <"$WORK/server-commands.log"
 on ops100 journalctl --output=export | assert_no_secret "the journal" COMMAND=
 on ops100 docker inspect --format '{{json .Config.Labels}}' web worker | assert_no_secret "a label" org.herdc
 tar -C "$source" -c . | assert_no_secret "the project" from-vault
