@@ -29,6 +29,7 @@ assert_copy() {
 }
 
 @test "a changed file is reloaded if the service can do that" {
+  docker fake set web started=2020-01-01T00:00:00.5Z # the report of a new container depends on its age
   write_service web "$configured" "$reloadable"
   on_docker 'exec web verify' 'echo "manual step: push the zones"'
   web --json
