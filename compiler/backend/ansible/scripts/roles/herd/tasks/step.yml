@@ -65,7 +65,7 @@
             herd_container:
               name: "{{ herd_step.name }}"
               host: "{{ herd_step.host }}"
-              restart_count: "{{ herd_new_state.get('restart_count', 0) }}"
+              restart_count: "{{ herd_new_state.get('restart_count', 0) | int }}"
               until: "{{ now().timestamp() + [herd_new_state.get('monitor_seconds', 0) | int, herd_wait | int] | min }}"
           when: herd_step.kind == 'service' and 0 in herd_applied.results | map(attribute='rc')
 
