@@ -9,7 +9,7 @@
 # drained: it receives no new requests, and its slot is freed when its last connection closes.
 #
 #   HAPROXY_REFRESH_SECONDS        Polling interval (default: 2)
-#   HAPROXY_MARATHON_CREDENTIALS   File that contains `user:password` for Marathon
+#   HAPROXY_MARATHON_CREDENTIALS   File that contains `user:password` for Marathon, if it exists
 #   HAPROXY_API_SECRETS            Prefix of the paths of the secrets that the table names
 #   HAPROXY_SETTLED                File to which each group of slots is appended once it has only its own tasks
 set -euo pipefail
@@ -71,7 +71,7 @@ bad_table() {
 # Prints the credentials as a curl configuration. Passing it through a pipe keeps the password out of the process list.
 curl_settings() {
   local text
-  [[ -n $credentials ]] || return 0
+  [[ -e $credentials ]] || return 0
   IFS= read -r text <"$credentials" || [[ -n $text ]] || return 0
   text=${text//\\/\\\\}
   printf 'user = "%s"\n' "${text//\"/\\\"}"

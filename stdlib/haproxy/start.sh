@@ -6,6 +6,8 @@
 #   haproxy-start check             Validate the configuration files
 #   haproxy-start check --running   Wait until the running process has loaded the current files
 #   haproxy-start handover SECONDS  Wait until each route that the last reload moved has a new server that is healthy
+#   haproxy-start login             Ask Marathon for the tasks with the `user:password` on the standard input from now
+#                                   on, until the next reload
 #   haproxy-start health            Exit with status 0 if a worker responds
 #
 #   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
@@ -133,14 +135,14 @@ files_digest() {
   sha256sum -- "${files[@]}" | sha256sum | cut -d ' ' -f 1
 }
 
-# Prints "NAME ADDRESS" for the DNS names of servers that resolve in time. HAProxy's own first answer would arrive after
-# its first requests, and its `init-addr libc` would wait for one name after the other.
+# Prints "NAME ADDRESS" for the DNS names and containers that resolve in time. HAProxy's own first answer would arrive
+# after its first requests, and its `init-addr libc` would wait for one name after the other.
 # `cat` ends after the last lookup. `wait` could fail here, because Bash 5.2 lets a subshell inherit a signal that has
 # interrupted the `wait` of `main`.
 resolve_names() {
   while read -r name; do
     timeout 2 getent ahostsv4 "$name." | awk -v name="$name" 'NR == 1 { print name, $1 }' &
-  done < <(sed -n '/^server .* follows_dns=/s/.* address=\([^ :]*\).*/\1/p' "$route_table" | sort -u) | cat
+  done < <(sed -n '/^server .* \(follows_dns\|private\)=/s/.* address=\([^ :]*\).*/\1/p' "$route_table" | sort -u) | cat
 }
 
 # Writes the server state file. A port in that file overrides the configuration, so only the servers that still match
@@ -243,6 +245,15 @@ share_secret() {
   fi
 }
 
+# Implements `login`. The refresher reads the file for each request.
+replace_login() {
+  local login
+  IFS= read -r login || true
+  rm -f "$run/marathon.new"
+  printf '%s\n' "${login%$'\r'}" | share_secret "$run/marathon.new"
+  mv --no-target-directory "$run/marathon.new" "$run/marathon"
+}
+
 # share_refresher_secrets TABLE
 share_refresher_secrets() {
   local name login
@@ -268,11 +279,7 @@ start_refresher() {
     as_account=()
   fi
   (share_refresher_secrets "$table")
-  local credentials=''
-  if [[ -e $run/marathon ]]; then
-    credentials=$run/marathon
-  fi
-  HAPROXY_MARATHON_CREDENTIALS=$credentials HAPROXY_API_SECRETS=$run/secret. HAPROXY_SETTLED=$run/settled \
+  HAPROXY_MARATHON_CREDENTIALS=$run/marathon HAPROXY_API_SECRETS=$run/secret. HAPROXY_SETTLED=$run/settled \
     "${as_account[@]}" "$refresher" "$table" "$run/admin.sock" "$data/servers" &
   refresher_pid=$!
 }
@@ -426,6 +433,7 @@ case "${1-}" in
     [[ ${2-} =~ ^(0|[1-9][0-9]*)$ ]] || die 'usage: haproxy-start handover SECONDS'
     await_none "$2" unfinished_moves
     ;;
+  login) replace_login ;;
   health) health ;;
-  *) die "unknown command $(printf %q "$1"); expected check, check --running, handover or health" ;;
+  *) die "unknown command $(printf %q "$1"); expected check, check --running, handover, login or health" ;;
 esac

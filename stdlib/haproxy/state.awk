@@ -3,6 +3,7 @@
 # - A static server is kept only if its address is unchanged, because the state file would override the configured port.
 #   For the same reason, the check port and the use of TLS are taken from the configuration.
 # - A server with a DNS name keeps the address that it has. Otherwise, it starts with the one in the file `resolved`.
+#   So does one with the name of a container, unless that file shows that the container has been replaced.
 # - A slot (`server-template`) is kept if it has an address.
 # - If a backend would have only empty slots, because its route has moved to another app, port or scheduler, they take
 #   over its previous servers, which serve until the refresher replaces them. Such groups of slots are written to the
@@ -38,7 +39,8 @@ file == 1 && $1 == "server" {
   order[++count] = server
   address[server] = field["address"]
   weight[server] = "weight" in field ? field["weight"] : 1
-  if ("follows_dns" in field) follows_dns[server] = 1
+  if ("follows_dns" in field || "private" in field) has_name[server] = 1
+  if ("private" in field) is_container[server] = 1
   if ("host" in field && field["host"] in is_drained) is_on_drained_host[server] = 1
 }
 file == 1 && $1 == "slots" { slots[server] = field["count"] + 0 }
@@ -81,7 +83,8 @@ function is_serving() { return $6 == 2 && ($7 == 0 || $7 == 4) }
 # Tests whether the server of the current line has the configured address. Bit 32 of srv_admin_state means that its name
 # did not resolve.
 function has_configured_address() {
-  if (!(($2, $4) in follows_dns)) return address[$2, $4] == $5 ":" $19
+  if (!(($2, $4) in has_name)) return address[$2, $4] == $5 ":" $19
+  if (($2, $4) in is_container && $18 in address_of && address_of[$18] != $5) return 0
   return address[$2, $4] == $18 ":" $19 && $5 != "-" && int($7 / 32) % 2 == 0
 }
 
@@ -127,12 +130,12 @@ END {
     split(order[i], part, SUBSEP)
     split(address[order[i]], place, ":")
     is_in_maintenance = (order[i] in is_on_drained_host) && !(part[1] in selects_role)
-    if (order[i] in follows_dns) place[1] = address_of[place[1]]
+    if (order[i] in has_name) place[1] = address_of[place[1]]
     if (order[i] in seen || place[1] !~ /^[0-9.]+$/) continue
     # The columns from srv_op_state to srv_check_health.
     if (part[1] in leader) state = "0 0 1 1 0 8 2 0"
     else if (is_in_maintenance) state = "0 1 1 1 0 8 2 0"
-    else if (order[i] in follows_dns) state = sprintf("2 0 %d %d 0 1 0 1", weight[order[i]], weight[order[i]])
+    else if (order[i] in has_name) state = sprintf("2 0 %d %d 0 1 0 1", weight[order[i]], weight[order[i]])
     else continue
     printf "0 %s 0 %s %s %s 6 0 0 0 - %s - %d %d - - 0\n", part[1], part[2], place[1], state, place[2], tls[order[i]],
       check_port[order[i]]

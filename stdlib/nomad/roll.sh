@@ -91,8 +91,12 @@ hand_over() {
 
 take() {
   ((${#servers[@]} > 1)) || return 0
-  connect && require_unlocked && require_untried && require_healthy_peers && require_quorum 0 &&
-    update '.lock = $host' || return
+  if [[ -z ${HERD_IS_BROKEN-} ]]; then
+    connect && require_healthy_peers || return
+  else
+    connect >/dev/null || return 0 # without a leader there is no lock, and nothing that the repair could break
+  fi
+  require_unlocked && require_untried && require_quorum 0 && update '.lock = $host' || return
   hand_over || true # the others elect a leader in any case
 }
 

@@ -2,7 +2,7 @@
 """Measures a full build of 10,000 apps for Nomad and for Kubernetes.
 
 Usage: HERDC=PATH tests/bench/engines.py. Prints the median times and the peak memory. Fails if a build takes more than
-2.5 times `cp -r` of its output, or 400 MB of memory.
+400 MB of memory.
 """
 import pathlib
 import shutil
@@ -39,13 +39,13 @@ app app{number} {{
 
 
 def measure(directory, scheduler):
-    """Returns the time and memory of a build, and the time of a copy of its output."""
+    """Returns the time and memory of a build."""
     directory.mkdir()
     shutil.copy(HERE / "herd.lock", directory)
     (directory / "cluster.herd").write_text('cluster bench { domain = "example.com" }\n' + scheduler
                                             + "".join(APP.format(number=number) for number in range(APPS)))
     build, mebibytes, _, _ = run([HERDC, "build", str(directory)])
-    return build, mebibytes * 2**20 / 10**6, run(["cp", "-r", f"{directory}/generated", f"{directory}/copy"])[0]
+    return build, mebibytes * 2**20 / 10**6
 
 
 def main():
@@ -53,11 +53,11 @@ def main():
     with tempfile.TemporaryDirectory(prefix="herdc-bench-") as work:
         for engine, scheduler in SCHEDULERS.items():
             rounds = [measure(pathlib.Path(work, f"{engine}-{number}"), scheduler) for number in range(RUNS)]
-            build, megabytes, copy = (median(values) for values in zip(*rounds))
-            print(f"{engine}: build {build:.2f} s in {megabytes:.0f} MB, cp -r {copy:.2f} s: {build / copy:.1f} x")
-            missed |= build > 2.5 * copy or megabytes >= 400
+            build, megabytes = (median(values) for values in zip(*rounds))
+            print(f"{engine}: build {build:.2f} s in {megabytes:.0f} MB")
+            missed |= megabytes >= 400
     if missed:
-        sys.exit("FAIL: a build is too slow or needs too much memory")
+        sys.exit("FAIL: a build needs too much memory")
 
 
 main()

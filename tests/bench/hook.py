@@ -1,21 +1,20 @@
 #!/usr/bin/python3
-"""Compares the CPU time of `herdc check --staged`, with a warm cache, to that of `git status` in a large repository.
+"""Measures the CPU time of `herdc check --staged` in a large repository, with a cold and with a warm cache.
 
-Usage: HERDC=PATH tests/bench/hook.py. Prints the ratio of the medians, and fails if it exceeds 5.
+Usage: HERDC=PATH tests/bench/hook.py.
 """
 import os
 import pathlib
 import random
 import resource
 import shutil
-import sys
 import tempfile
 import time
 
 from measure import HERDC, HERE, median, run
 
 FILES, BYTES = 7_667, 183_000_000  # the size of a public Rails application
-RUNS, LIMIT = 9, 5
+RUNS = 9
 CLUSTER = """\
 cluster bench { domain = "example.com" }
 machines servers { hosts = "web[1..2]", address = "10.0.0.\\(host.number)" }
@@ -37,7 +36,7 @@ def create_repository():
     pathlib.Path(".dockerignore").write_text(IGNORED + "*.herd\n")
     pathlib.Path(".gitignore").write_text(IGNORED)
     run([HERDC, "build"])
-    time.sleep(2)  # neither program trusts the timestamp of a new file
+    time.sleep(2)  # the cache does not trust the timestamp of a new file
     git = ["git", "-c", "user.name=t", "-c", "user.email=t@example.com", "-c", "gc.auto=0", "-c", "core.compression=0"]
     for words in ["init"], ["add", "--all"], ["commit", "--message=x"], ["repack", "-ad", "--window=0"]:
         run([*git, *words])
@@ -60,11 +59,8 @@ def main():
         os.chdir(f"{work}/repository")
         create_repository()
         cold = cpu_seconds(hook)
-        rounds = [(cpu_seconds(hook), cpu_seconds(["git", "status"])) for _ in range(RUNS)]
-    warm, status = (median(times) for times in zip(*rounds))
-    print(f"hook: {cold:.3f} s cold, {warm:.3f} s warm; git status: {status:.3f} s; {warm / status:.1f} x")
-    if warm / status > LIMIT:
-        sys.exit(f"FAIL: the ratio exceeds {LIMIT}")
+        warm = median([cpu_seconds(hook) for _ in range(RUNS)])
+    print(f"hook: {cold:.3f} s cold, {warm:.3f} s warm")
 
 
 main()

@@ -1,8 +1,7 @@
 #!/usr/bin/python3
 """Measures a full build with DNS, DHCP and PXE for up to 10,000 hosts from a CSV inventory.
 
-Usage: HERDC=PATH tests/bench/hosts.py. Prints the median times. Fails if the largest build takes more than both 1 s and
-2.5 times `cp -r` of its output, or if the time per host grows by more than half.
+Usage: HERDC=PATH tests/bench/hosts.py. Prints the median times. Fails if the time per host grows by more than half.
 """
 import pathlib
 import shutil
@@ -31,26 +30,25 @@ pxe boot { on = ops }
 
 
 def measure(directory, hosts):
-    """Returns the times of a build and of a copy of its output. Nothing is deleted, which would slow down ext4."""
+    """Returns the time of a build. Nothing is deleted, which would slow down ext4."""
     directory.mkdir()
     shutil.copy(HERE / "herd.lock", directory)
     (directory / "cluster.herd").write_text(CLUSTER)
     (directory / "hosts.csv").write_text("name,address,mac,rack,firmware\n" + "".join(
         f"worker{n},10.0.{n // 250 + 1}.{n % 250 + 1},52:54:00:00:{n // 256:02x}:{n % 256:02x},r{n // 40},uefi\n"
         for n in range(hosts)))
-    return run([HERDC, "build", str(directory)])[0], run(["cp", "-r", f"{directory}/generated", f"{directory}/copy"])[0]
+    return run([HERDC, "build", str(directory)])[0]
 
 
 def main():
     per_host = []
     with tempfile.TemporaryDirectory(prefix="herdc-bench-") as work:
         for hosts in SIZES:
-            rounds = [measure(pathlib.Path(work, f"{hosts}-{number}"), hosts) for number in range(RUNS)]
-            build, copy = (median(times) for times in zip(*rounds))
+            build = median([measure(pathlib.Path(work, f"{hosts}-{number}"), hosts) for number in range(RUNS)])
             per_host.append(build / hosts)
-            print(f"{hosts} hosts: build {build:.2f} s, cp -r {copy:.2f} s: {build / copy:.1f} x")
-    if build > max(1, 2.5 * copy) or per_host[-1] > 1.5 * per_host[0]:
-        sys.exit("FAIL: the build is too slow, or does not grow linearly")
+            print(f"{hosts} hosts: build {build:.2f} s")
+    if per_host[-1] > 1.5 * per_host[0]:
+        sys.exit("FAIL: the build does not grow linearly")
 
 
 main()

@@ -5,10 +5,10 @@
 #   tests/bench/run.sh --audit      Compare `herdc audit` of a 1 GB archive with sha256sum instead
 #   tests/bench/run.sh --contexts   Measure the effect of ignored directories on `herdc check` instead
 #   tests/bench/run.sh --deploy     Measure deployments to 200 hosts, and the probe of one host, instead; requires root
-#   tests/bench/run.sh --deploy-cpu [--runs N] [JOB...]
+#   tests/bench/run.sh --compose [--runs N] [JOB...]
 #                                   Compare deployments to real hosts with `ssh` and Compose instead; requires root.
-#                                   deploy-cpu.sh lists the jobs.
-#   tests/bench/run.sh --hook       Compare the pre-commit hook with `git status` in a large repository instead
+#                                   deploy-compose.sh lists the jobs.
+#   tests/bench/run.sh --hook       Measure the pre-commit hook in a large repository instead
 #   tests/bench/run.sh --idle       Measure the CPU time of a host that receives no request instead; requires root
 #   tests/bench/run.sh --proxy      Measure the proxy with 5,000 routes and with 2,000 tasks instead; requires root
 #   tests/bench/run.sh --install    Measure a build with DNS, DHCP and PXE for 10,000 hosts instead
@@ -36,13 +36,13 @@ if [[ ${1-} == --deploy ]]; then
   tests/bench/probe.sh || status=$?
   exit "$status"
 fi
-if [[ ${1-} == --deploy-cpu ]]; then
+if [[ ${1-} == --compose ]]; then
   shift
   if [[ ${1-} == --runs ]]; then
     export HERDC_BENCH_RUNS=${2:?--runs needs a number}
     shift 2
   fi
-  HERDC_BENCH_JOBS=$* exec tests/scenarios/run.sh tests/bench/deploy-cpu.sh
+  HERDC_BENCH_JOBS=$* exec tests/scenarios/run.sh tests/bench/deploy-compose.sh
 fi
 [[ ${1-} != --idle ]] || exec tests/scenarios/run.sh tests/bench/deploy-idle.sh
 [[ ${1-} != --proxy ]] || exec tests/bench/proxy.sh "${@:2}"

@@ -32,6 +32,7 @@ docker() {
 
   case ${ha[state]}:$* in
     *:container*) echo "${ha[state]/deaf/running} 77 lb-id" ;;
+    running:exec\ --interactive*) ha_run_program "${4##*/}" ;;
     running:*) ha_run_program "${3##*/}" ;;
     *) return 1 ;;
   esac

@@ -102,7 +102,7 @@ CASES = {
 # What the playbook does about each type of step in compiler/deploy/planner/steps.h.
 SUPPORTED = {"TakeOver", "DeliverFiles", "SetUpHost", "Encrypt", "Decrypt", "DeliverImages", "RestoreServers",
              "UpdateService", "ProvisionAgent", "Launch", "RemoveOldImages", "RemoveService", "StopWorkloads",
-             "PruneAgent"}
+             "PruneAgent", "GiveLogin"}
 REFUSED = {  # with the case that shows it
     "ChangeMembers": "the host says so",
     "StopService": "a port passes on",

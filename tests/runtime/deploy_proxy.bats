@@ -251,20 +251,20 @@ check_drain() { # SETTINGS STATUS CHANGES [TEXT]
     web/ops2.health=DOWN web/ops1.health=DOWN | 0 | web/ops1 state drain
     web/ops2.admin=maint                      | 0 | none
     web/ops1.admin=maint                      | 0 | none
-    'servers=web/local web/ops2'              | 0 | web/local state drain
+    'servers=web/local web/ops2'              | 0 | web/local state drain; web/local state maint
     state=exited                              | 0 | none
     state=deaf                                | 1 | none | cannot reach the runtime API of proxy lb
 END
   stub sleep 'SECONDS=$((SECONDS + 30))'
-  check_drain web/ops1.busy=99 0 'web/ops1 state drain' 'from route web of proxy lb after 30 s'
+  check_drain web/ops1.busy=99 0 'web/ops1 state drain; web/ops1 state maint' 'from route web of proxy lb after 30 s'
   check_drain 'web/ops1.busy=99 web/ops1.health=DOWN' 0 'web/ops1 state drain'
   refute_called 'sleep *' # its requests only hang
   : >"$FAKE/stubs"
   write_table "$TABLE" sticky
-  check_drain web/ops1.busy=2 0 'web/ops1 state maint'
+  check_drain web/ops1.busy=2 0 'web/ops1 state maint; web/ops1 state maint'
   assert_waited 2
   write_table "$TABLE" raw-cookie
-  check_drain '' 0 'web/ops1 state maint'
+  check_drain '' 0 'web/ops1 state maint; web/ops1 state maint'
 }
 
 @test "a drained server returns by itself if the caller does not" {
@@ -277,7 +277,7 @@ END
     [[ -e $DRAINED.lease ]] || break
     /bin/sleep 0.1
   done
-  assert_changes 'web/ops1 state ready'
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   refute_file "$DRAINED"
   assert_file "$DRAINED.watched" lb/web/ops1
 
@@ -320,7 +320,7 @@ check_resume() { # LIST SETTINGS STATUS CHANGES
 @test "a server returns after a new check, or after the timeout" {
   start_proxy
   deploy drain ops2 lb/web/ops1
-  assert_changes 'web/ops1 state drain'
+  assert_changes 'web/ops1 state drain; web/ops1 state maint' # no check may reach the container that is removed next
   deploy resume 60 updated
   assert_status 0
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
@@ -337,13 +337,13 @@ END
   write_file "$DRAINED" lb/web/ops2 # left by an interrupted deployment
   start_proxy 'web/ops2.admin=drain'
   deploy drain '' lb/web/ops1
-  assert_changes 'web/ops2 state ready; web/ops1 state drain'
+  assert_changes 'web/ops2 state ready; web/ops1 state drain; web/ops1 state maint'
 }
 
 @test "a server returns as soon as it passes its check" {
   start_proxy "response=200"
   deploy drain ops2 lb/web/ops1
-  assert_requests 4
+  assert_requests 5
   save_host drained
   deploy resume 60 updated
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
@@ -355,6 +355,27 @@ END
   deploy resume 60 updated
   assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   assert_waited 1
+}
+
+@test "the check of a private port goes to the new container, before HAProxy has resolved its name" {
+  write_table "$TABLE" private
+  start_proxy "'servers=web/local web/ops2' response=200 'exec.getent=0 172.18.0.5 STREAM web'"
+  deploy drain '' lb/web/ops1
+  deploy resume 60 updated
+  assert_equal 'haproxy set server web/local addr 172.18.0.5 port 83' "$(calls 'haproxy set server *' | head -n 1)"
+}
+
+@test "a running proxy receives a new password for Marathon, and may refuse it" {
+  write_file "$WORK/secrets/login" user:new
+  start_proxy exec.haproxy-start=0
+  deploy give_login lb login
+  assert_called 'docker exec --interactive lb haproxy-start login'
+  refute_output 'has not accepted'
+
+  start_proxy exec.haproxy-start=127
+  deploy give_login lb login
+  assert_status 0
+  assert_output 'has not accepted the new password'
 }
 
 check_next_route() { # ROUTE SETTINGS STATUS CALL
@@ -429,7 +450,7 @@ END
 
   write_table "$NEXT_TABLE" shared
   deploy drain '' lb/web/ops1
-  assert_changes 'web/ops1 state drain'
+  assert_changes 'web/ops1 state drain; web/ops1 state maint'
 }
 
 @test "a surge container takes the requests of the only server" {
@@ -442,9 +463,9 @@ END
 
   set_haproxy response=200
   deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
-  assert_changes \
-    "add server $surge 10.0.0.1:3080; $surge addr 10.0.0.1 port 3080; $surge state ready; web/ops1 state drain"
-  assert_requests 5
+  local added="add server $surge 10.0.0.1:3080; $surge addr 10.0.0.1 port 3080; $surge state ready"
+  assert_changes "$added; web/ops1 state drain; web/ops1 state maint"
+  assert_requests 6
   deploy resume 60 updated
   local returned='web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
   assert_changes "$returned; $surge state maint; del server $surge"

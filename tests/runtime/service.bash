@@ -27,8 +27,13 @@ assert_log() {
   assert_equal "$*" "${text//$'\n  '/$'\n'}"
 }
 
-# assert_web_report MEMBERS: the standard output is one report about the service, with exactly these further members.
-assert_web_report() { assert_equal "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}" "$stdout"; }
+# assert_web_report MEMBERS: the standard output is one report about the service, with exactly these further members,
+# apart from the uptime.
+assert_web_report() {
+  local report
+  report=$(sed 's/,"uptime_seconds":"[0-9]*"//' <<<"$stdout")
+  assert_equal "{\"kind\":\"service\",\"resource\":\"web\"${1:+,}$1}" "$report"
+}
 
 # The last run has changed no container.
 assert_untouched() { refute_called 'docker @(create|update|stop|start|restart|rename|rm) *'; }

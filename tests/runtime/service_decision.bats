@@ -198,10 +198,10 @@ END
   assert_web_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
 }
 
-@test "a run reports how much longer a new container must keep running, even if an earlier run has started it" {
+@test "a run reports the uptime of a new container, even if an earlier run has started it" {
   docker fake set web started=2999-01-01T00:00:00.5Z # as if the clock had been set back
   web --json
-  assert_output '"monitor_seconds":"10"'
+  assert_output '"uptime_seconds":"0"'
 }
 
 @test "an update in place is undone if the container is unhealthy, except for a raised limit" {

@@ -107,6 +107,55 @@ END
   assert_output 'the previous container is running again'
 }
 
+check_broken() { # STATE IS_BROKEN
+  restore_host deployed
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1" "$gated"
+  web --wait=0 --skip-gate=web # it waits for its peers
+  docker rm web.prev
+  eval "docker fake set web $1"
+  web --status --json
+  assert_equal "$2" "$(grep -q '"broken":true' <<<"$stdout" && echo yes || echo no)"
+
+  write_service web "$run_flags web:2" "$gated"
+  web
+  assert_status 0
+  assert_gate data take works
+  assert_equal "$2" "$([[ -n $(calls 'docker run *--env=HERD_IS_BROKEN=true * take *') ]] && echo yes || echo no)"
+}
+
+@test "the gate learns whether a member is broken" {
+  local recently
+  recently=started=$(date --utc +%FT%T.0Z)
+  each_row check_broken <<END
+    health=unhealthy                                      | yes
+    health=healthy                                        | no
+    health=starting $recently                             | no
+    health=starting $recently restarts=3                  | yes
+    health=starting $recently restarts=3 state=restarting | yes
+END
+}
+
+@test "a repaired member that lacks a quorum is kept, and leaves the lock to the others" {
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1" "$gated"
+  web --wait=0
+  docker rm web.prev
+  write_file "$FAKE/reachable" 10.0.0.{2,3}:2181
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1 repaired" "$gated"
+  web --wait=0 --lacks-quorum
+  assert_status 3
+  assert_gate data take back
+  assert_containers web.prev:exited:no:checked:1 web:running:always:checked:1
+}
+
+@test "--require-peers does not postpone the update of a broken member" {
+  write_service web "$run_flags checked:1" "$ensemble"
+  web
+  docker fake set web health=unhealthy
+  write_service web "$run_flags web:2" "$ensemble"
+  web --require-peers
+  assert_status 0
+}
+
 @test "--break-lock" {
   gate_says break 0
   web --break-lock

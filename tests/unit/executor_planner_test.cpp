@@ -48,6 +48,55 @@ TEST_CASE("hosts that are up to date need no step") {
   CHECK(batches_of(Shop()) == "");
 }
 
+TEST_CASE("the monitoring follows the routes") {
+  Shop shop(1);
+  shop.service("db").is_monitoring = true;
+  shop.restart_web();
+  shop.report("h1", "db", Action::reload);
+  shop.report("h1", "edge", Action::reload);
+  CHECK(batches_of(shop) == "restart web@h1; reload edge@h1; reload db@h1");
+}
+
+TEST_CASE("a running proxy gets a new password for Marathon directly after Marathon") {
+  Shop shop(1);
+  shop.cluster.launchers = {
+      {.name = "db", .engine = "marathon", .hosts = {"h1"}, .workloads = {{"api", {}}}}};
+  shop.add<LauncherReport>("h1", "db");
+  report_app(shop, "db", "api", Action::update);
+  shop.service("db").is_marathon = true;
+  shop.service("edge").marathon_login = "login";
+  shop.restart_web();
+  SECTION("Marathon changes too") {
+    shop.report("h1", "db", Action::restart);
+    shop.report("h1", "edge", Action::reload).changes = {"secret login: new"};
+    CHECK(batches_of(shop) ==
+          "restart db@h1; take the new password of Marathon edge@h1; restart web@h1; launch db@h1; reload "
+          "edge@h1");
+  }
+  SECTION("an interrupted deployment has changed Marathon") {
+    shop.report("h1", "edge", Action::reload).changes = {"secret login: changed"};
+    CHECK(batches_of(shop) ==
+          "restart web@h1; take the new password of Marathon edge@h1; launch db@h1; reload edge@h1");
+  }
+  SECTION("another secret changes") {
+    shop.report("h1", "edge", Action::reload).changes = {"secret login-2: changed"};
+    CHECK(batches_of(shop) == "restart web@h1; launch db@h1; reload edge@h1");
+  }
+}
+
+TEST_CASE("the members of an ensemble in a crash loop are replaced one at a time") {
+  Shop shop;
+  shop.service("web").is_ensemble = true;
+  for (const auto& host : shop.cluster.hosts) {
+    auto& line = shop.report(host.name, "web", Action::restart);
+    line.running = false;
+    line.broken = true;
+    line.health = "crash loop";
+  }
+  CHECK(batches_of(shop) == "restart web@h1; restart web@h2; restart web@h3");
+  CHECK(shop.plan().stages.at(0).at(0).as<UpdateService>()->lacks_quorum);
+}
+
 TEST_CASE("services follow the start order, and running proxies come last unless a route moves") {
   Shop shop(2);
   shop.scope.prune = true;

@@ -35,8 +35,8 @@ struct FakeRollout : remote::Transport {
     std::string lines;
     for (const auto& name : call.starts_with("probe@") ? Words{"edge", "web"} : Words{""}) {
       lines += fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, )"
-                           R"("restart_count": "{}", "monitor_seconds": "{}"}})",
-                           name, has_crashed ? "1" : "", monitor_seconds);
+                           R"("restart_count": "{}", "uptime_seconds": "{}"}})",
+                           name, has_crashed ? "1" : "", uptime_seconds);
       lines += "\n";
     }
     return platform::ProgramResult{status_of(call), lines, ""};
@@ -53,7 +53,7 @@ struct FakeRollout : remote::Transport {
     auto plan = shop.plan();
     const Hosts hosts(shop.scope, tree, settings, *this);
     ImageArchives archives("", hosts);
-    return execute(plan, hosts, archives, [](const Event&) {}, {}).has_succeeded;
+    return execute(plan, hosts, archives, [](const Event&) {}, hooks).has_succeeded;
   }
 
   std::string hosts_of(const std::string& operation) const {
@@ -71,7 +71,8 @@ struct FakeRollout : remote::Transport {
   int crash_at = 1;                     ///< from this repetition on,
   std::chrono::seconds crash_delay{0};  ///< but only this long after the last update
   Clock::time_point updated_at;
-  int monitor_seconds = 0;  ///< as the hosts report them
+  int uptime_seconds = 0;  ///< as the hosts report them
+  Hooks hooks;
   int wait_seconds = 0;
   std::mutex mutex;
   Words calls;
@@ -161,13 +162,36 @@ TEST_CASE("a container that crashes after its health check ends the update") {
   CHECK(rollout.updates() == updates);
 }
 
-TEST_CASE("the final check waits for a crash of the newest container, but no longer than --wait") {
+TEST_CASE("the final check waits for a crash of the newest container, even for longer than --wait") {
   FakeRollout rollout(1);
-  rollout.wait_seconds = 1;
-  rollout.monitor_seconds = GENERATE(1, 1'000'000);
+  rollout.shop.service("web").watch_seconds = 1;
+  rollout.uptime_seconds = GENERATE(0, -1'000'000);
   rollout.crashed = "run@h1";
   rollout.crash_delay = std::chrono::seconds(1);
   CHECK_FALSE(rollout.succeeds());
+}
+
+TEST_CASE("the routes are announced during the watch, but only if they work") {
+  FakeRollout rollout(1);
+  rollout.shop.service("web").watch_seconds = 1;
+  const auto backend = split(rollout.shop.service("web").routes.at(0).server_prefix, "/")[1];
+  const bool works = GENERATE(true, false);
+  rollout.dead_routes = [&] { return works ? "" : fmt::format("{:?}", backend); };
+  bool is_announced = false;
+  rollout.hooks.on_serving = [&] { is_announced = true; };
+  CHECK(rollout.succeeds() == works);
+  CHECK(is_announced == works);
+}
+
+TEST_CASE("a postponed update does not wait for the health of its server") {
+  FakeRollout rollout(3);
+  rollout.wait_seconds = 10;
+  rollout.status_of = [&](const std::string& call) {
+    if (rollout.updates() != "h1") return 0;
+    return call == "update@h1" ? 3 : call == "resume@h1" ? 1 : 0;
+  };
+  CHECK(rollout.succeeds());
+  CHECK(rollout.updates() == "h1 h2 h3 h1");
 }
 
 TEST_CASE("the updated services of a host are checked with one call") {

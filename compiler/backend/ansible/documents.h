@@ -16,7 +16,7 @@ struct Play {
   std::string name;  ///< of the service, the agent pool or the scheduler
   std::string group;
   Span span;
-  std::string kind = {};          ///< "agent" or "launcher"; empty for a service
+  std::string kind = {};          ///< "agent", "launcher" or "login"; empty for a service
   std::string postpones_to = {};  ///< the group of the play that takes the hosts which have to wait
   bool is_serial = true;
 };
@@ -25,7 +25,8 @@ struct Play {
 using Tags = std::map<std::string, backend::Deployment::Names>;
 Tags tags_of(const model::Model& model, const backend::Deployment& deployment);
 
-/// Returns the plays in the order of a deployment: services, agent pools, schedulers, and running proxies.
+/// Returns the plays in the order of a deployment: services, agent pools, schedulers, running proxies, and
+/// the monitoring.
 std::vector<Play> plays_of(const model::Model& model, const backend::Deployment& deployment);
 
 /// Prints site.yml, which has `plays` between the fixed begin.yml and end.yml.

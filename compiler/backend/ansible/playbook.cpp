@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -17,6 +18,10 @@ std::string play_group(const std::string& name, std::string_view purpose) {
   return fmt::format("herd_{}__{}", replace_all(name, "-", "_"), purpose);
 }
 
+Play play_for(const std::string& name, Span span, std::string_view purpose, std::string title) {
+  return {.title = std::move(title), .name = name, .group = play_group(name, purpose), .span = span};
+}
+
 /// Adds a play for each host of a service in turn, and one for the hosts that had to wait. The second one is
 /// there even if no host can be postponed, so that an edit of a service leaves site.yml as it is.
 void add_rolling_plays(Play play, std::vector<Play>& plays) {
@@ -25,6 +30,39 @@ void add_rolling_plays(Play play, std::vector<Play>& plays) {
   play.title += " on the hosts that had to wait";
   play.group = std::exchange(play.postpones_to, "");
   plays.push_back(std::move(play));
+}
+
+void add_update_plays(const Deployment::Service& service, Span span, std::vector<Play>& plays) {
+  const auto& name = service.name;
+  auto update = play_for(name, span, "update", "Update " + name);
+  if (service.is_ensemble) {
+    auto start = play_for(name, span, "start", fmt::format("Start the stopped members of {} together", name));
+    start.postpones_to = update.group;
+    start.is_serial = false;
+    plays.push_back(std::move(start));
+  }
+  if (service.job) {
+    update.title = "Deploy the job " + name;
+    plays.push_back(std::move(update));
+  } else {
+    if (service.is_proxy) update.title = fmt::format("Start or repair the proxy {}", name);
+    add_rolling_plays(std::move(update), plays);
+  }
+}
+
+/// Inserts a play for each proxy that logs in to Marathon, directly after the last play of a Marathon.
+void insert_login_plays(const model::Model& model, const Deployment& deployment, std::vector<Play>& plays) {
+  const auto updates_marathon = [&](const Play& play) {
+    return deployment.find_service(play.name)->is_marathon;
+  };
+  for (const auto& proxy : deployment.services) {
+    if (proxy.marathon_login.empty()) continue;
+    auto play = play_for(proxy.name, model[proxy.id].span, "login",
+                         fmt::format("Give {} the new password of Marathon", proxy.name));
+    play.kind = "login";
+    play.is_serial = false;
+    plays.insert(std::find_if(plays.rbegin(), plays.rend(), updates_marathon).base(), std::move(play));
+  }
 }
 
 }  // namespace
@@ -51,29 +89,10 @@ Tags tags_of(const model::Model& model, const Deployment& deployment) {
 
 std::vector<Play> plays_of(const model::Model& model, const Deployment& deployment) {
   std::vector<Play> plays;
-  const auto play_for = [](const std::string& name, Span span, std::string_view purpose, std::string title) {
-    return Play{.title = std::move(title), .name = name, .group = play_group(name, purpose), .span = span};
-  };
-
   for (const auto& service : deployment.services) {
-    const auto& name = service.name;
-    const auto span = model[service.id].span;
-    auto update = play_for(name, span, "update", "Update " + name);
-    if (service.is_ensemble) {
-      auto start =
-          play_for(name, span, "start", fmt::format("Start the stopped members of {} together", name));
-      start.postpones_to = update.group;
-      start.is_serial = false;
-      plays.push_back(std::move(start));
-    }
-    if (service.job) {
-      update.title = "Deploy the job " + name;
-      plays.push_back(std::move(update));
-    } else {
-      if (service.is_proxy) update.title = fmt::format("Start or repair the proxy {}", name);
-      add_rolling_plays(std::move(update), plays);
-    }
+    if (!service.is_monitoring) add_update_plays(service, model[service.id].span, plays);
   }
+  insert_login_plays(model, deployment, plays);
   for (const auto id : model.of_kind(schema::BlockType::slaves)) {
     const auto& pool = model[id];
     plays.push_back(play_for(pool.name, pool.span, "provision", "Provision the agents of " + pool.name));
@@ -88,6 +107,9 @@ std::vector<Play> plays_of(const model::Model& model, const Deployment& deployme
     if (!service.is_proxy) continue;
     const auto title = "Update the routes of " + service.name;
     add_rolling_plays(play_for(service.name, model[service.id].span, "reload", title), plays);
+  }
+  for (const auto& service : deployment.services) {
+    if (service.is_monitoring) add_update_plays(service, model[service.id].span, plays);
   }
   return plays;
 }

@@ -75,6 +75,9 @@ void add_service(const model::Model& model, const Deployment::Service& service, 
   }
   Resource resource("service", service.name, source->span);
   if (!missing_builds.empty()) resource.list("missing_builds", missing_builds);
+  if (service.watch_seconds != backend::default_watch_seconds) {
+    resource.text("watch_seconds", std::to_string(service.watch_seconds), source.ready().span());
+  }
   if (!service.before.empty()) resource.list("before", service.before);
   if (!service.peer_checks.empty()) resource.list("peer_checks", service.peer_checks);
   const Deployment::Names hosts(service.hosts.begin(), service.hosts.end());
@@ -86,6 +89,7 @@ void add_service(const model::Model& model, const Deployment::Service& service, 
       .list("tags", tags)
       .text("claim", service.name)
       .text("unpinned", pins)
+      .text("marathon_login", service.marathon_login)
       .text("job", std::string(service.job ? to_text(*service.job) : ""))
       .flag("proxy", service.is_proxy)
       .flag("ensemble", service.is_ensemble)

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "compiler/backend/api/app_listeners.h"
 #include "compiler/backend/api/route_table_file.h"
@@ -127,6 +128,7 @@ class DeploymentBuilder {
     for (const auto& launcher : launchers_) add_launcher(launcher);
     result_.ledger = ledger::ledger_of(model_);
     add_dependents();
+    mark_monitoring();
     for (const auto secret : model::all<model::SecretView>(model_)) {
       if (const auto file = secret.file()) result_.secret_paths.insert(*file);
     }
@@ -174,8 +176,12 @@ class DeploymentBuilder {
     Deployment::Names owners = {fmt::format("{} {}", model::keyword_of(model_, *view), view->path)};
     if (const auto block = model_.runners.find(id); block != model_.runners.end()) {
       service.is_proxy = model_[block->second].kind == BlockType::proxy;
-      service.virtual_address =
-          model::as<model::ProxyView>(model_[block->second]).vip().address().value_or("");
+      if (const auto proxy = model::as<model::ProxyView>(model_[block->second])) {
+        service.virtual_address = proxy.vip().address().value_or("");
+        if (const auto login = topology::marathon_login(model_, proxy)) {
+          service.marathon_login = model_[*login].name;
+        }
+      }
       for (const auto& [pattern, uses] : app_listeners_of(model_, block->second)) {
         for (const auto& use : uses) service.app_listeners[pattern].insert(model_[use.from].name);
       }
@@ -213,6 +219,8 @@ class DeploymentBuilder {
     if (const auto check = view.drift_check()) {
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }
+    service.watch_seconds = watch_seconds_of(view);
+    service.is_marathon = topology::is_marathon(*view);
     service.is_gated = model::is_gated(view);
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = model::batch_size_of(view.upgrade().batch_size(), std::ssize(service.hosts));
@@ -244,6 +252,15 @@ class DeploymentBuilder {
         }
       }
     }
+  }
+
+  /// Only the user can decide to watch a service for less than the default.
+  std::int64_t watch_seconds_of(model::ServiceView service) const {
+    const auto ready = service.ready();
+    if (!ready.is_set()) return default_watch_seconds;
+    const auto seconds = ready->milliseconds / 1000;
+    return input_.sources.is_in_standard_library(ready.span()) ? std::max(seconds, default_watch_seconds)
+                                                               : seconds;
   }
 
   void add_dependencies(Deployment::Service& service) const {
@@ -281,6 +298,20 @@ class DeploymentBuilder {
       for (const auto id : needed) {
         for (const auto workload : launcher.workloads) add(id, workload);
       }
+    }
+  }
+
+  /// Sets `is_monitoring`.
+  void mark_monitoring() {
+    if (!result_.alerts) return;
+    const Deployment::Names parts = {result_.alerts->evaluator, result_.alerts->exporter,
+                                     result_.alerts->notifier};
+    Deployment::Names marked;
+    const auto is_marked = [&](const auto& name) { return marked.contains(name); };
+    for (auto& service : result_.services | std::views::reverse) {  // each after its dependents
+      if (!parts.contains(service.name)) continue;
+      service.is_monitoring = std::ranges::all_of(result_.dependents[service.name], is_marked);
+      if (service.is_monitoring) marked.insert(service.name);
     }
   }
 

@@ -25,6 +25,10 @@ inline constexpr const char* hosts_settings = "hosts.conf";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
 
+/// For how long a deployment watches a new container without `ready`, because a program may pass its first
+/// health check and then crash. Nomad's `min_healthy_time` has the same default.
+inline constexpr std::int64_t default_watch_seconds = 10;
+
 /// Returns "CLUSTER:ENVIRONMENT:PROJECT_ID", under which hosts record the owner of a deployment.
 inline std::string identity_of(const model::Model& model) {
   return model[model.cluster].name + ":" + model.environment + ":" + model.project_id;
@@ -111,9 +115,13 @@ struct Deployment {
     bool is_replicated = false;        ///< a new host receives the data from the others, or shares it
     bool keeps_data = false;           ///< it writes data that exists nowhere else
     bool adopts = false;               ///< it names an unmanaged container that it replaces
+    bool is_marathon = false;          ///< the proxies may need its password
+    bool is_monitoring = false;        ///< it belongs to the alerts, and nothing else needs it
+    std::int64_t watch_seconds = 0;    ///< for how long a deployment watches a new container for a crash
     std::int64_t check_seconds = 0;    ///< the sum of the timeouts of its checks
     std::string overlap_blocker = {};  ///< see `topology::overlap_blocker`
     std::string replica_of = {};       ///< the declared service, if this is one of its further replicas
+    std::string marathon_login = {};   ///< of a proxy: the secret with which it asks for the tasks
     std::string virtual_address = {};  ///< of a proxy, whose service NAME-address holds it
     Names after = {};                  ///< the services and jobs that start before it
     Names after_start = {};            ///< those of them that need not be healthy by then

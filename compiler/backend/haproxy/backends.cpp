@@ -268,9 +268,9 @@ std::string server_options(const Route& route, const Target& target, const Serve
   options += weight_option(target);
   options += tls_options(route, target, server) + check_tls_options(route, target, server);
   options += http2_options(target) + check_http2_options(route, target);
-  if (server.is_container) options += " resolvers docker resolve-prefer ipv4 init-addr libc,none";
-  // With `libc`, a DNS server that does not answer would delay the start for each name. The container's start
-  // script provides the `last` address instead.
+  // With `libc`, a DNS server that does not answer would delay the start for each name. Docker forwards the
+  // name of an absent container to it too. The proxy's start script provides the `last` address instead.
+  if (server.is_container) options += " resolvers docker resolve-prefer ipv4 init-addr last,none";
   if (server.follows_dns) {
     options += " resolvers herd-dns resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr last,none";
   }

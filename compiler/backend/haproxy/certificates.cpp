@@ -111,28 +111,8 @@ void add_challenge_rule(artifact::Lines& lines, const Proxy& proxy) {
             proxy.tls->acme->spans.front());
 }
 
-model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration) {
-  if (declaration.marathon_credentials()) return declaration.marathon_credentials();
-  const auto marathons = topology::marathons_of(model);
-  const auto uses = [&](model::DeclId marathon) {
-    for (const auto& [label, route] : declaration.route()) {
-      for (const auto port : topology::ports_of(route)) {
-        if (port->owner == marathon || (model::as<model::AppView>(model[port->owner]) &&
-                                        topology::marathon_of(model, marathons, port->owner) == marathon)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  };
-  for (const auto marathon : marathons) {
-    if (const auto login = topology::api_password_of(model, marathon); login && uses(marathon)) return login;
-  }
-  return {};
-}
-
 bool has_settings_file(const model::Model& model, model::ProxyView declaration) {
-  return declaration.tls() || marathon_login(model, declaration);
+  return declaration.tls() || topology::marathon_login(model, declaration);
 }
 
 // The columns are names, a URL and an email address, which cannot contain spaces.

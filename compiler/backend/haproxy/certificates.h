@@ -17,10 +17,6 @@ void add_tls_bind(artifact::Lines& lines, const Proxy& proxy);
 /// access rules.
 void add_challenge_rule(artifact::Lines& lines, const Proxy& proxy);
 
-/// Returns the secret with which the proxy logs in to Marathon: its `marathon_credentials`, or else the
-/// password of the first Marathon that it routes to or polls. The result is empty if there is none.
-model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration);
-
 /// Returns whether the proxy has a file haproxy/PROXY.settings.
 bool has_settings_file(const model::Model& model, model::ProxyView declaration);
 

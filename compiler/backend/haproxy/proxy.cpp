@@ -8,6 +8,7 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
@@ -151,7 +152,7 @@ Proxy build_proxy(const model::Model& model, const backend::Engines& engines, mo
   proxy.tls = build_tls(model, declaration, sink);
   proxy.listeners = build_listeners(model, declaration, sink);
   proxy.raw = build_raw_block(declaration, sink);
-  if (const auto secret = marathon_login(model, declaration)) {
+  if (const auto secret = topology::marathon_login(model, declaration)) {
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};
   }
   proxy.routes_span = declaration.route().span();

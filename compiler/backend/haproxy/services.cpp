@@ -8,6 +8,7 @@
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -150,7 +151,7 @@ Value proxy_secrets(const Model& model, ProxyView proxy, const Polling& polling)
   }
   for (const auto secret : proxy.haproxy().secrets()) secrets.emplace(model[*secret].name, *secret.raw());
   const auto acme = proxy.tls().acme();
-  for (const auto secret : {acme.account_key(), acme.ca(), marathon_login(model, proxy)}) {
+  for (const auto secret : {acme.account_key(), acme.ca(), topology::marathon_login(model, proxy)}) {
     if (secret) secrets.emplace(model[*secret].name, *secret.raw());
   }
   model::List list;

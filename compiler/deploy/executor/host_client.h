@@ -230,6 +230,8 @@ class HostClient {
   Answer end_holds(const std::string& proxy) const;
   /// Waits a limited time for the connections from before the last reload.
   Answer await_reload(const std::string& proxy) const;
+  /// Makes a running proxy use the new value of its `marathon_login` until its next reload.
+  Answer give_login(const Service& proxy) const;
   /// Makes `drained` the drained hosts of a proxy.
   Answer exclude(const Service& proxy, const Names& drained) const;
 

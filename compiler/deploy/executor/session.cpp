@@ -240,6 +240,12 @@ class Session {
     if (examination_ && scope_.overrides.adopting_services.empty()) {  // an adoption ends after the rollout
       hooks.examine_finally = std::bind_front(&Examination::examine_finally, &*examination_);
     }
+    if (!request_.maintenance) {
+      hooks.on_serving = [this] {
+        show_routes(scope_, emit_);
+        ending_.has_shown_routes = true;
+      };
+    }
     auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;

@@ -112,10 +112,11 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("needs_image", line.needs_image);
   read("unfinished", line.unfinished);
   read("leader", line.leader);
+  read("broken", line.broken);
   read("adopts", line.adopts);
   read("image", line.image);
   read("restart_count", line.restart_count);
-  read("monitor_seconds", line.monitor_seconds);
+  read("uptime_seconds", line.uptime_seconds);
   read("last_run", line.last_run);
   read("last_success", line.last_success);
   read("next_run", line.next_run);

@@ -92,9 +92,10 @@ struct TunnelReport : Report {
 /// The result of the script of a service or a job. `resource` is its name.
 struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
+  bool broken = false;  ///< the container will hardly recover by itself
   ReportedReference image;
   std::string restart_count;
-  std::int64_t monitor_seconds = 0;  ///< after an update, how much longer the container must keep running
+  std::int64_t uptime_seconds = 0;  ///< of the container, after an update
   std::string last_run, last_success, next_run;
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;

@@ -16,7 +16,7 @@ namespace herdc::deploy {
 namespace {
 
 /// The parts of a deployment, in order. Each has one stage per service or scheduler. Handovers may reorder
-/// the stages from `deleted_services` to `proxies`.
+/// the stages from `deleted_services` to `monitoring`.
 enum class Phase {
   outdated_copies,  ///< a host that was lost must not serve any longer
   hosts,
@@ -27,6 +27,7 @@ enum class Phase {
   agents,
   launches,
   proxies,        ///< their new routes may need the new services and apps
+  monitoring,     ///< no request waits for it
   late_jobs,      ///< after a move or a repair; a first backup must not prolong the outage
   drained_hosts,  ///< a new proxy does not know them yet
   former_hosts,   ///< of routed services, once the new hosts have the traffic
@@ -80,6 +81,7 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
   };
   const Overloaded stage{
       [&](const UpdateService& update) {
+        if (update.service->is_monitoring) return service_stage(cluster, Phase::monitoring, update.service);
         const bool is_running_proxy = update.service->is_proxy && !update.is_urgent;
         return service_stage(cluster, is_running_proxy ? Phase::proxies : Phase::services, update.service);
       },
@@ -173,6 +175,37 @@ Names services_that_are_down(const Draft& draft) {
   return down;
 }
 
+/// Returns whether a step brings a running proxy another password for Marathon.
+bool changes_login(const Step& step, const Draft& draft) {
+  const auto* update = step.as<UpdateService>();
+  if (update == nullptr || update->service->marathon_login.empty()) return false;
+  const auto* line = draft.find<ServiceReport>(step.host, step.name());
+  const auto prefix = fmt::format("secret {}:", update->service->marathon_login);
+  return line != nullptr && line->running &&
+         std::ranges::any_of(line->changes, [&](const auto& change) { return change.starts_with(prefix); });
+}
+
+/// Gives the proxies their new password directly after the update of Marathon, or else before the first
+/// launch. They could not follow the tasks until their own update otherwise.
+void insert_logins(std::vector<Stage>& stages, const Draft& draft) {
+  const auto updates_marathon = [](const Stage& stage) {
+    const auto* update = stage.front().as<UpdateService>();
+    return update != nullptr && update->service->is_marathon;
+  };
+  const auto launches = [](const Stage& stage) { return stage.front().is<Launch>(); };
+  const auto last_update = std::find_if(stages.rbegin(), stages.rend(), updates_marathon);
+  const auto position =
+      last_update != stages.rend() ? last_update.base() : std::ranges::find_if(stages, launches);
+
+  std::map<std::string, Stage> logins;  // by proxy
+  for (const auto& step : std::ranges::subrange(position, stages.end()) | std::views::join) {
+    if (!changes_login(step, draft)) continue;
+    logins[step.name()].push_back(
+        {GiveLogin{step.as<UpdateService>()->service}, step.host, "take the new password of Marathon"});
+  }
+  std::ranges::copy(logins | std::views::values, std::inserter(stages, position));
+}
+
 /// The order of the hosts within a round. A host that is already down is `urgent`, so that no other one is
 /// taken down beside it.
 enum class Turn { parallel, urgent, normal, last };
@@ -217,11 +250,12 @@ std::vector<Stage> order_steps(Draft& draft) {
   std::vector<Stage> stages, movable, last;
   for (auto& [key, stage] : by_key) {
     const auto phase = std::get<Phase>(key);
-    auto& part = phase < Phase::deleted_services ? stages : phase <= Phase::proxies ? movable : last;
+    auto& part = phase < Phase::deleted_services ? stages : phase <= Phase::monitoring ? movable : last;
     part.push_back(std::move(stage));
   }
   std::ranges::move(order_handovers(std::move(movable), handovers, draft), std::back_inserter(stages));
   std::ranges::move(last, std::back_inserter(stages));
+  insert_logins(stages, draft);
   return insert_switches(std::move(stages), draft);
 }
 

@@ -28,6 +28,7 @@ std::string Step::name() const {
                                [](const ChangeMembers& change) { return change.service->name; },
                                [](const RemoveService& removal) { return removal.name; },
                                [](const ExcludeHosts& exclusion) { return exclusion.proxy->name; },
+                               [](const GiveLogin& login) { return login.proxy->name; },
                                [](const StopService& stop) { return stop.name; },
                                [](const HoldRoutes& hold) { return hold.proxy; },
                                [](const ConfirmRoutes& confirmation) { return confirmation.proxy->name; },

@@ -77,6 +77,7 @@ struct UpdateService {
   bool stops = false;          ///< it stops a container, so the host is drained from the proxies first
   bool surges = false;         ///< a temporary container of the new version takes the requests meanwhile
   bool is_urgent = false;      ///< the service is already down or unhealthy on this host
+  bool lacks_quorum = false;   ///< so is it on most hosts, and one repaired member may stay unhealthy
   bool is_parallel = false;    ///< it disturbs no running container, so all hosts can run it at once
   bool is_last = false;        ///< it follows the other hosts, as the replacement of a leader does
   bool was_running =
@@ -176,6 +177,11 @@ struct DeleteCopy {
 
 /// Enables the servers that an interrupted deployment has left drained.
 struct RestoreServers {};
+
+/// Gives a running proxy its new password for Marathon before its update, so that it keeps finding the tasks.
+struct GiveLogin {
+  const Deployment::Service* proxy;
+};
 
 /// Gives a proxy the list of the drained hosts.
 struct ExcludeHosts {
@@ -284,7 +290,7 @@ using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, Encrypt, Decrypt, D
                           StopWorkloads, PruneAgent, RemoveAdopted, RemoveOldImages, MarkHost, ExcludeHosts,
                           RestartApp, MarkAgent, AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire,
                           StopService, HoldRoutes, ConfirmRoutes, KeepStopped, PrepareMove, SwitchData,
-                          FenceData, DeleteCopy, RevokeKeys>;
+                          FenceData, DeleteCopy, RevokeKeys, GiveLogin>;
 
 /// Some work on one host.
 struct Step {

@@ -74,6 +74,7 @@ declare -gA operations=(
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_for_caller'
   ['resume']='admitted end_draining'
+  ['give_login']='admitted give_login'
   ['restore_routes']='admitted restore_routes'
 
   ['note_failures']='admitted note_failures'

@@ -60,7 +60,8 @@ expire_drain() {
   local server
   local -a servers
   read_servers "$drained_list" servers
-  set_servers 'state ready' "${servers[@]}" || true # a proxy that is not running has forgotten the state
+  require_new_checks "${servers[@]}" || true # a proxy that is not running has forgotten the state
+  set_servers 'state ready' "${servers[@]}" || true
   for server in "${servers[@]}"; do
     echo "$server" >>"$watched_list"
   done

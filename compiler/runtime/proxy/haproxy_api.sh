@@ -76,6 +76,10 @@ command_servers() {
 # set_servers SETTING SERVER...
 set_servers() { command_servers "set server %s $1" "${@:2}"; }
 
+# require_new_checks SERVER...: marks drained servers as down until they pass a health check. There are no checks in
+# the state `maint`, and a server that leaves it would count as up.
+require_new_checks() { command_servers 'set server %s state drain;set server %s health down' "$@"; }
+
 # point_server SERVER ADDRESS:PORT: changes the address of a server. ADDRESS may be the name of a container; nothing
 # changes if the proxy cannot resolve it.
 point_server() {

@@ -2,16 +2,19 @@
 # The rolling-update gate.
 #
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
-# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
-# is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
+# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that has stopped is
+# started without the gate. For a broken one, the gate skips the health of the others, because the update may be the
+# repair of all of them. docs/concepts/rolling-updates.md describes the operations of the command.
 import common/files common/messages common/paths common/report common/this_host docker/answers docker/containers
 import docker/fetch service/container/containers service/container/definition service/container/options
-import service/container/peers service/container/settings service/network/isolation
+import service/container/peers service/container/settings service/health service/network/isolation
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
 # without the file has never run the service.
 roll_digest='' # identifies the desired definition; the same on all hosts
+
+is_repair='' # `yes` if enter_gate has found the container broken
 
 # write_roll_state STATE
 write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
@@ -50,7 +53,10 @@ is_leader() {
 }
 
 # is_gated ID: tests whether stopping an inspected container needs the gate's approval.
-is_gated() { has_gate && is_running "$1"; }
+is_gated() { has_gate && is_in_service "$1"; }
+
+# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
+is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
 
 # report_waiting REASON [SERVICE]
 report_waiting() {
@@ -151,27 +157,37 @@ may_join() {
 
 # enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
 enter_gate() {
-  is_running "$1" || return 0
-  if has_gate && is_gate_skipped "$service"; then
+  local id=$1
+  is_in_service "$id" && { has_gate || [[ -n ${options[require_peers]} ]]; } || return 0
+  if is_gate_skipped "$service"; then
     log "bypassing the rolling-update gate (--skip-gate)"
-  elif has_gate; then
+    return 0
+  fi
+
+  check_health "$id" 1
+  if is_broken "$id"; then
+    is_repair=yes
+  fi
+  if has_gate; then
     take_rolling_lock
-  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
+  elif [[ -z $is_repair ]] && is_waiting_for_peers; then
     postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
   fi
 }
 
 take_rolling_lock() {
   local reason status=0
-  local -a leader_flags=()
+  local -a member_flags=()
   if ! write_roll_state waits; then
     postpone_update "cannot write to ${path_of[roll]%/*}"
     return "$waiting"
   fi
-  if is_leader; then
-    leader_flags=(--env=HERD_IS_LEADER=true)
+  if [[ -n $is_repair ]]; then
+    member_flags=(--env=HERD_IS_BROKEN=true)
+  elif is_leader; then
+    member_flags=(--env=HERD_IS_LEADER=true)
   fi
-  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${leader_flags[@]}") || status=$?
+  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${member_flags[@]}") || status=$?
   ((status != 0)) || return 0
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
@@ -217,6 +233,13 @@ leave_gate() {
   fi
   write_roll_state "$state" ||
     log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
+}
+
+# Releases the lock after a repair that has to wait for other members, because those may need it for their own.
+yield_gate() {
+  if has_gate && [[ -n $is_repair ]]; then
+    ask_gate back "$roll_digest" 0 >/dev/null || true
+  fi
 }
 
 # may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns

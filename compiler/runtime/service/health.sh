@@ -124,6 +124,17 @@ command_timeout_of() {
 # passes_check ID
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
+# is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
+# still calls healthy may only be waiting for an election. A request has no result of Docker.
+is_broken() {
+  local id=$1
+  if is_crashing "$id"; then
+    ! is_running "$id" || [[ $health != healthy ]]
+  else
+    [[ $health == unhealthy && ${container[$id.health]} =~ ^(unhealthy|none)$ ]]
+  fi
+}
+
 # is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
 is_starting() {
   local id=$1 start_period
@@ -211,7 +222,7 @@ poll_health() {
     forget_details "$id"
   done
 
-  if [[ ${options[trial]} == brief ]] || { is_running "$id" && is_waiting_for_peers; }; then
+  if [[ ${options[trial]} == brief ]] || { is_running "$id" && may_lack_peers; }; then
     return "$waiting"
   fi
   return "$failed"
@@ -233,26 +244,28 @@ has_become_healthy() {
   elif ((waited < options[wait])) && has_previous_completed; then
     return 1 # its exit status is worth waiting for
   elif [[ $health == none ]]; then
-    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
+    # If `ready` is longer than --wait, the caller watches the container afterwards.
+    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds || steady >= options[wait]))
   else
     [[ $health == healthy ]] && has_settled "$id" "$steady"
   fi
 }
 
 # has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
-# it counts only after `ready`, or once Docker has a result too.
+# it counts only after a delay, or once Docker has a result too.
 has_settled() {
-  local id=$1 steady=$2
+  local id=$1 steady=$2 delay
   settle_time
-  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
+  delay=$REPLY
+  [[ ${container[$id.health]} == starting ]] && ((steady < delay)) || return 0
   seconds_since "${container[$id.started]}"
-  ((REPLY > settle_seconds)) # both times are rounded down
+  ((REPLY > delay)) # both times are rounded down
 }
 
-# Returns in REPLY the seconds of `ready`, unless this run waits for less.
+# Returns in REPLY the result of first_check_delay, unless this run waits for less.
 settle_time() {
-  time_limit
-  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
+  first_check_delay
+  REPLY=$((options[wait] < REPLY ? options[wait] : REPLY))
 }
 
 # is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
@@ -263,7 +276,7 @@ is_out_of_time() {
   ((waited >= REPLY)) || return 1
   [[ $health == starting && ${options[trial]} != brief ]] || return 0
   start_period_of "$id"
-  ((waited >= REPLY)) || is_waiting_for_peers
+  ((waited >= REPLY)) || may_lack_peers
 }
 
 # The next two functions wait until another inspection is likely to be the last one, because each costs a process.
@@ -278,7 +291,7 @@ pause_after_start() {
   elif has_command_check; then
     await_container_event "$id" "$seconds"
   else
-    sleep "$((seconds < 5 ? seconds : 5))"
+    sleep "$seconds"
   fi
 }
 

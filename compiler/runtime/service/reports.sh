@@ -4,10 +4,6 @@ import common/report common/waiting docker/containers docker/images service/cont
 import service/container/containers service/container/image service/container/settings service/inputs/reload
 import service/volumes/data_guards
 
-# The uptime that a deployment requires of a new container, because a program may pass its first health check and then
-# crash. The caller waits for it once, after all updates. Nomad's `min_healthy_time` has the same default.
-readonly monitor_seconds=10
-
 missing_images=() # the references of the service's images that this host lacks
 
 # report_process ID: adds the members about the process of an inspected container.
@@ -18,14 +14,11 @@ report_process() {
   report_string restart_count "${container[$1.restarts]#0}"
 }
 
-# report_monitor_time ID: adds for how many more seconds an inspected container must keep running.
-report_monitor_time() {
+# report_uptime ID: adds for how long an inspected container has run, so that the caller need not watch it that long.
+report_uptime() {
   is_running "$1" || return 0
   seconds_since "${container[$1.started]}"
-  local uptime=$((REPLY > 0 ? REPLY : 0)) # the clock may have been set back
-  if ((uptime < monitor_seconds)); then
-    report_string monitor_seconds "$((monitor_seconds - uptime))"
-  fi
+  report_string uptime_seconds "$((REPLY > 0 ? REPLY : 0))" # the clock may have been set back
 }
 
 report_missing_images() {

@@ -131,6 +131,10 @@ report_container() {
     report_flag leader
   fi
 
+  if is_broken "$id"; then
+    report_flag broken
+  fi
+
   if has_completed "$id"; then
     report_string health completed
   elif [[ $state == exited ]] && is_kept_stopped; then

@@ -205,7 +205,7 @@ suspend_predecessors() {
 
 # Waits for the container, and then commits the action. If it is unhealthy, `abort` starts the previous container,
 # without waiting for its health, and exits with status 1. The exceptions are a container that may only lack its peers
-# (see is_waiting_for_peers), and one that stays on trial. Then nothing is rolled back, and this returns `waiting`.
+# (see may_lack_peers), and one that stays on trial. Then nothing is rolled back, and this returns `waiting`.
 confirm_action() {
   local id=${id_of[$service]} treatment=touched status=0
   case $action:$phase:${options[trial]} in
@@ -268,8 +268,14 @@ leave_on_trial() {
 
 wait_for_other_hosts() {
   local reachable="$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port"
-  log "$reachable; $(advice 'run this script on' 'deploy to') ${missing_peers[*]}"
-  report_waiting "$reachable, but not ${missing_peers[*]}"
+  if ((${#missing_peers[@]} > 0)); then
+    log "$reachable; $(advice 'run this script on' 'deploy to') ${missing_peers[*]}"
+    report_waiting "$reachable, but not ${missing_peers[*]}"
+  else
+    show_log "$service"
+    report_waiting 'the new container is not healthy, but may only lack a quorum'
+  fi
+  yield_gate
   if has_two_containers; then
     record_inputs # the next run resumes from here, and can still roll back
   else
@@ -322,7 +328,7 @@ commit_action() {
     flush_action "$id"
   fi
   report_process "$id"
-  report_monitor_time "$id" # also without a change: an earlier run may have started it and waited for its peers
+  report_uptime "$id" # also without a change: an earlier run may have started it and waited for its peers
   print_service_report "$action"
 }
 

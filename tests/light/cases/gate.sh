@@ -45,9 +45,27 @@ for host in "${machines[@]}"; do
 done
 assert_equal "the member that was updated last" ops100 "$(instances member | sort -k 4 | tail -n 1 | cut -d ' ' -f 1)"
 
+log "a repair is not blocked, although no member is healthy until two have received it"
+for host in "${machines[@]}"; do
+  on "$host" touch /srv/state/sick
+  wait_for 20 "the sick member" is_sick "$host"
+done
+change cluster.herd '"v2"' '"repaired"'
+start_deployment --wait 8
+has_repair() { [[ $(version_on "$1") == repaired ]]; }
+wait_for 60 "the second repaired member" has_repair ops110
+has_repair ops100 || fail "the first member was rolled back"
+for host in "${machines[@]}"; do
+  on "$host" rm /srv/state/sick
+done
+wait "$deployment" || fail "the repair has failed: $(tail -n 30 "$WORK/deployment.log")"
+for host in "${machines[@]}"; do
+  has_repair "$host" || fail "$host has not been repaired"
+done
+
 log "a member that is permanently lost"
 power_off ops120
-change cluster.herd '"v2"' '"v3"'
+change cluster.herd '"repaired"' '"v3"'
 change cluster.herd '"old"' '"new"'
 refused --skip-gate=member herdc deploy --yes --wait 2 --limit ops110
 

@@ -28,6 +28,14 @@ std::string describe_completion(const Stage& stage, const std::string& subject) 
 
 }  // namespace
 
+void show_routes(const Scope& scope, const EventSink& emit) {
+  Words urls;
+  for (const auto& url : scope.cluster.urls) {
+    if (url.host.empty() || scope.hosts.contains(url.host)) urls.push_back(url.text);
+  }
+  if (!urls.empty()) emit(Event::summary("Routes:", urls));
+}
+
 void Summary::show() const {
   for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end())) {
     emit_(Event::note(note));
@@ -87,11 +95,7 @@ void Summary::show_deployment() const {
     say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"), ending_.seconds));
   }
 
-  Words urls;
-  for (const auto& url : cluster.urls) {
-    if (url.host.empty() || scope_.hosts.contains(url.host)) urls.push_back(url.text);
-  }
-  if (!urls.empty() && !ending_.is_dry_run) say("Routes:", urls);
+  if (!ending_.is_dry_run && !ending_.has_shown_routes) show_routes(scope_, emit_);
   if (!ending_.is_dry_run) show_judgement();
   if (scope_.misses_pins()) {
     emit_(Event::error("the deployment is incomplete, because pins are missing",

@@ -5,6 +5,9 @@
 
 namespace herdc::deploy {
 
+/// Emits the URLs of the routes that the hosts in `scope` serve, if there are any.
+void show_routes(const Scope& scope, const EventSink& emit);
+
 /// The last output of a command that has planned changes, or has tried to.
 class Summary {
  public:
@@ -13,8 +16,9 @@ class Summary {
     bool has_succeeded = false;
     bool is_dry_run = false;
     bool has_applied = false;  ///< the plan was accepted, and its steps have started
-    double seconds = 0;        ///< see `Request::elapsed_seconds`
-    Names abandoned = {};      ///< see `RolloutResult`
+    bool has_shown_routes = false;
+    double seconds = 0;    ///< see `Request::elapsed_seconds`
+    Names abandoned = {};  ///< see `RolloutResult`
     /// Of a deployment whose steps have succeeded, unless it was interrupted afterwards.
     std::optional<Judgement> judgement = {};
 

@@ -72,6 +72,11 @@ Answer HostClient::await_reload(const std::string& proxy) const {
   return call(Duration::change, {{"await_reload", proxy}});
 }
 
+Answer HostClient::give_login(const Service& proxy) const {
+  return call(Duration::change, {{"give_login", proxy.name, proxy.marathon_login},
+                                 hosts_.secret_files(name(), {proxy.marathon_login})});
+}
+
 Answer HostClient::exclude(const Service& proxy, const Names& drained) const {
   const auto seconds = std::to_string(hosts_.settings.wait_seconds);
   return call(

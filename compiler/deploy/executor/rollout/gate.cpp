@@ -12,14 +12,18 @@ namespace {
 struct Member {
   std::string problem;  ///< empty if it is healthy
   bool is_leader = false;
+  bool is_broken = false;    ///< see `ServiceReport::broken`
+  bool fails_check = false;  ///< after its start period
 };
 
 Member inspect_member(const HostClient& host, const Deployment::Service& service) {
   const auto answer = host.member_status(service);
   const auto& line = answer.service;
   if (!line) return {fmt::format("cannot check the member on {}: {}", host.name(), answer.reason())};
-  if (line->running && line->is_healthy()) return {"", line->leader};
-  return {fmt::format("the member on {} is {}", host.name(), line->health)};
+  if (line->running && line->is_healthy()) return {.problem = "", .is_leader = line->leader};
+  return {.problem = fmt::format("the member on {} is {}", host.name(), line->health),
+          .is_broken = line->broken,
+          .fails_check = line->health == "unhealthy"};
 }
 
 }  // namespace
@@ -34,10 +38,10 @@ std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const St
 
   const auto members = on_each(hosts, {service.hosts.begin(), service.hosts.end()},
                                [&](const HostClient& host) { return inspect_member(host, service); });
-  // A member that was already unhealthy in the plan skips the gate, because the update may be the fix. One
-  // that has become unhealthy since does not, because it may only be waiting for another member.
+  // The update of a broken member may be the repair of all. One that has only just begun to fail its check
+  // may be waiting for an election, unless it already failed when the plan was made.
   const auto& own = members.at(step.host);
-  if (!own.problem.empty() && update->is_urgent) return "";
+  if (own.is_broken || (own.fails_check && update->is_urgent)) return "";
   for (const auto& [host, member] : members) {
     if (host != step.host && !member.problem.empty()) {
       return member.problem + "; if it is permanently lost, pass " +

@@ -51,6 +51,7 @@ constexpr Wording wordings[] = {
     {nullptr, "Stop the outdated {}", "stopping, and marking its data as old"},
     {"old copy", "Delete the {}", "deleting"},
     {encryption_subject, "Disconnect the retired hosts", "removing their keys"},
+    {nullptr, "Give {} the new password of Marathon", "changing the proxy"},
 };
 static_assert(std::size(wordings) == std::variant_size_v<Work>);
 

@@ -81,6 +81,7 @@ void abandon_trials(Rollout& rollout) {
 /// Checks that each updated container has kept running, and that the routes work.
 bool verify_result(const Rollout& rollout) {
   if (rollout.progress.must_stop()) return false;
+  rollout.updates.watch(rollout.failed_launches.any() ? nullptr : rollout.hooks.on_serving);
   rollout.updates.recheck_all(rollout.hooks.examine_finally);
   if (rollout.progress.must_stop() || rollout.failed_launches.any()) return false;
   rollout.routes.verify_all();

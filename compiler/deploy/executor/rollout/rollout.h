@@ -15,6 +15,8 @@ struct Hooks {
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
   /// If set, probes an updated host after the last step, so that the caller need not examine it again.
   Examiner examine_finally = {};
+  /// If set, is called when the routes work, if the new containers are still being watched then.
+  std::function<void()> on_serving = {};
 };
 
 struct RolloutResult {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <atomic>
 #include <ranges>
 
 #include "compiler/deploy/planner/routes/route_names.h"
@@ -93,6 +94,17 @@ Answer RouteMonitor::confirm(const std::string& proxy, const std::string& host, 
     if (!answer.ok()) return answer;
   }
   return Answer::success();
+}
+
+bool RouteMonitor::are_serving() const {
+  std::atomic<bool> lacks_server = false;
+  for_each_proxy([&](std::size_t i) {
+    const auto& routes = proxies_[i];
+    const auto is_expected = [&](const auto& backend) { return routes.expected.contains(backend); };
+    const auto dead = HostClient(hosts_, routes.host).routes(routes.proxy).dead;
+    if (dead ? std::ranges::any_of(*dead, is_expected) : !routes.expected.empty()) lacks_server = true;
+  });
+  return !lacks_server;
 }
 
 void RouteMonitor::verify_all() const {

@@ -11,6 +11,9 @@ class RouteMonitor {
   /// the proxies of `--skip-route-check`.
   RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progress);
 
+  /// Returns whether the proxies have a server for each route of `verify_all` now. Does not wait.
+  bool are_serving() const;
+
   /// Fails the deployment unless each route works that worked before, or whose target is deployed.
   void verify_all() const;
 

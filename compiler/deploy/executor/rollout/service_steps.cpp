@@ -85,9 +85,10 @@ Outcome run(const UpdateService& update, const Attempt& attempt) {
   if (auto answer = forget_migrations(update.migrations, 0, attempt.rollout.hosts); !answer.ok()) {
     return Outcome::of(answer);
   }
-  const auto host = update.last_success.empty()
-                        ? attempt.host
-                        : attempt.host.with_options({"--last-success=" + update.last_success});
+  Words options;
+  if (!update.last_success.empty()) options.push_back("--last-success=" + update.last_success);
+  if (update.lacks_quorum) options.emplace_back("--lacks-quorum");
+  const auto host = attempt.host.with_options(options);
   const auto answer = host.update(script_of(update), {.is_kept = update.surges}, update.wait);
   const auto& action = attempt.step.action;
   const bool cannot_roll_back =
@@ -135,6 +136,10 @@ Outcome run(const RestoreServers&, const Attempt& attempt) {
   const auto answer = attempt.host.resume({});
   // A server that is still down has a step of its service.
   return {answer.has_resumed() ? Outcome::State::done : Outcome::State::failed, answer};
+}
+
+Outcome run(const GiveLogin& login, const Attempt& attempt) {
+  return Outcome::of(attempt.host.give_login(*login.proxy));
 }
 
 Outcome run(const ExcludeHosts& exclusion, const Attempt& attempt) {

@@ -96,6 +96,7 @@ Outcome run(const ChangeMembers& change, const Attempt& attempt);
 Outcome run(const RemoveService& removal, const Attempt& attempt);
 void run_batch(const RemoveService&, const Batch& batch, Rollout& rollout);
 Outcome run(const RestoreServers&, const Attempt& attempt);
+Outcome run(const GiveLogin& login, const Attempt& attempt);
 Outcome run(const ExcludeHosts& exclusion, const Attempt& attempt);
 
 // --- handover_steps.cpp ---

@@ -99,10 +99,13 @@ Traffic::Resumed Traffic::resume(const Batch& batch, const Drained& drained) {
   if (drained.proxy_hosts.empty()) return {};
 
   using enum HostClient::Servers;
-  const bool requires_health = drained.may_stop && !progress_.must_stop();
+  const bool is_updated = std::ranges::any_of(batch, &Step::is_done);
+  // The server of a postponed step may fail its health check only because it still lacks the update.
+  const bool is_postponed = !is_updated && !progress_.must_stop() && !drained.has_surges;
+  const bool requires_health = drained.may_stop && !is_postponed && !progress_.must_stop();
   HostClient::Resumption resumption;
-  if (drained.may_stop) {
-    resumption.servers = std::ranges::any_of(batch, &Step::is_done) ? updated : failed;
+  if (drained.may_stop && !is_postponed) {
+    resumption.servers = is_updated ? updated : failed;
     // After a failure, a surge container must keep serving until the previous version passes its checks
     // again.
     resumption.awaits_checks = requires_health || drained.has_surges;

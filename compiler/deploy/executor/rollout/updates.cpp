@@ -24,9 +24,9 @@ void Updates::add(Step& step, const ServiceReport& container) {
   const std::lock_guard lock(mutex_);
   updates_.push_back({&step, &update_of(step), container.restart_count});
 
-  // A host must not be able to delay a deployment for good.
-  const auto seconds = std::clamp<std::int64_t>(container.monitor_seconds, 0, hosts_.settings.wait_seconds);
-  monitored_until_ = std::max(monitored_until_, Clock::now() + std::chrono::seconds(seconds));
+  const auto watch = update_of(step).service->watch_seconds;
+  const auto remaining = watch - std::clamp<std::int64_t>(container.uptime_seconds, 0, watch);
+  watched_until_ = std::max(watched_until_, Clock::now() + std::chrono::seconds(remaining));
 }
 
 void Updates::recheck_before(const Batch& batch) {
@@ -41,11 +41,23 @@ void Updates::recheck_before(const Batch& batch) {
   recheck(selected);
 }
 
+void Updates::watch(const std::function<void()>& on_serving) const {
+  using namespace std::chrono;
+  const auto remaining = [&] { return ceil<milliseconds>(watched_until_ - Clock::now()); };
+  const auto is_watching = [&] { return remaining() > 0ms && !was_interrupted(); };
+  if (!is_watching()) return;
+
+  const Wait wait(progress_.emit, "", "waiting to see that the new containers keep running");
+  while (is_watching() && !routes_.are_serving()) platform::pause(500ms);
+  if (!is_watching()) return;
+  if (on_serving) on_serving();
+  progress_.emit(
+      Event::summary(fmt::format("The new version is up. Watching it for {} s, in case it crashes.",
+                                 ceil<seconds>(remaining()).count())));
+  platform::pause(remaining());
+}
+
 void Updates::recheck_all(const Examiner& examine) const {
-  if (const auto remaining = monitored_until_ - Clock::now(); remaining > Clock::duration::zero()) {
-    const Wait wait(progress_.emit, "", "waiting to see that the new containers keep running");
-    platform::pause(std::chrono::ceil<std::chrono::milliseconds>(remaining));
-  }
   if (!was_interrupted()) recheck(updates_, examine);
 }
 

@@ -19,8 +19,10 @@ class Updates {
   /// Checks the first host of the same service, which has run longest, and the hosts since the last check.
   /// Checking all of them would make a rolling update quadratic.
   void recheck_before(const Batch& batch);
-  /// Waits until the newest container has run for its `monitor_seconds`, and fails the deployment unless each
-  /// has kept running. `examine` may be empty.
+  /// Waits until each container has run for the `watch_seconds` of its service. Calls `on_serving`, which may
+  /// be empty, if the routes work before that.
+  void watch(const std::function<void()>& on_serving) const;
+  /// Fails the deployment unless each container has kept running. `examine` may be empty.
   void recheck_all(const Examiner& examine) const;
 
   /// Deploys the version that the host had before `step`.
@@ -52,7 +54,7 @@ class Updates {
   std::mutex mutex_;
   std::vector<Update> updates_;  ///< in order
   std::size_t rechecked_ = 0;    ///< their number at the last check
-  Clock::time_point monitored_until_ = {};
+  Clock::time_point watched_until_ = {};
 };
 
 /// Returns the work of a step that is known to be an update.

@@ -3,6 +3,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/environment.h"
+#include "compiler/model/topology/routes.h"
 
 namespace herdc::topology {
 
@@ -28,6 +29,26 @@ model::Typed<model::DeclId> api_password_of(const model::Model& model, model::De
     if (const model::AnyView value(env_value(model[scheduler], name)); value) {
       return value.as<model::DeclId>();
     }
+  }
+  return {};
+}
+
+model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration) {
+  if (declaration.marathon_credentials()) return declaration.marathon_credentials();
+  const auto marathons = marathons_of(model);
+  const auto uses = [&](model::DeclId marathon) {
+    for (const auto& [label, route] : declaration.route()) {
+      for (const auto port : ports_of(route)) {
+        if (port->owner == marathon || (model::as<model::AppView>(model[port->owner]) &&
+                                        marathon_of(model, marathons, port->owner) == marathon)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  };
+  for (const auto marathon : marathons) {
+    if (const auto login = api_password_of(model, marathon); login && uses(marathon)) return login;
   }
   return {};
 }

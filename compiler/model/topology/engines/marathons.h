@@ -20,6 +20,10 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
 /// Returns the secret with the `user:password` that a Marathon or a Chronos requires, if any.
 model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler);
 
+/// Returns the secret with which a proxy logs in to Marathon: its `marathon_credentials`, or else the
+/// password of the first Marathon that it routes to or polls. The result is empty if there is none.
+model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration);
+
 /// Returns the first health check of an app that `service` runs itself, if it is a Marathon. It then connects
 /// to the tasks by the names of their agents. Returns an unknown span if there is none.
 Span first_own_check(const model::Model& model, const model::Declaration& service);

@@ -11,6 +11,7 @@
 #   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
 #   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --lacks-quorum       Most members are down, so keep a new container that is not healthy, and exit with status 3.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
@@ -40,6 +41,7 @@ declare -gA options=(
   [kill]=''
   [checks]=''
   [require_peers]=''
+  [lacks_quorum]=''
   [keep_surge]=''
   [allow_init_change]=''
   [rm]=''
@@ -124,6 +126,7 @@ parse_option() {
     --checks) options[checks]=yes ;;
     --kill) options[kill]=yes ;;
     --require-peers) options[require_peers]=yes ;;
+    --lacks-quorum) options[lacks_quorum]=yes ;;
     --keep-surge) options[keep_surge]=yes ;;
     --init-volume=?*) empty_volumes+=("$value") ;;
     --skip-gate=?*) skipped_gates+=("$value") ;;

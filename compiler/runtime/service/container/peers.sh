@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The other hosts of the service. A member of an ensemble cannot become healthy while too many of them are down.
-import common/this_host common/waiting service/container/phase service/container/settings
+import common/this_host common/waiting service/container/options service/container/phase service/container/settings
 
 # The results of is_waiting_for_peers.
 reachable_count=0 # including this host
@@ -25,3 +25,6 @@ is_waiting_for_peers() {
   done
   ((${#missing_peers[@]} > 0))
 }
+
+# Tests whether other hosts may be the reason why the container is not healthy.
+may_lack_peers() { is_waiting_for_peers || [[ -n ${options[lacks_quorum]} ]]; }

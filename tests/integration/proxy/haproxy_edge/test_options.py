@@ -165,11 +165,15 @@ def test_marathon_receives_the_credentials(proxy, marathon):
     marathon.tasks[0]["ports"][1] = 18202
     time.sleep(1)  # five health checks
     assert is_up(), "a rotation of the password fails the health check"
+    assert proxy.command("login", stdin=marathon.login)[0] == 0, "the password was not accepted"
+    until(10, "the new password is used before the reload", lambda: get("shop.example.com", port=HTTP).body == "second")
+    marathon.tasks[0]["ports"][1] = 18201
+    marathon.login = "herd:rotated again"
     deliver("login", "no colon")
     assert proxy.command("check")[0] == 1, "a malformed secret passed validation"
     deliver("login", marathon.login)
     assert proxy.reload() == 0, "the reload failed"
-    until(10, "the new password is used", lambda: is_up() and get("shop.example.com", port=HTTP).body == "second")
+    until(10, "the new password is used", lambda: is_up() and get("shop.example.com", port=HTTP).body == "first")
     assert "rotated" not in proxy.log.read_text(), "the password was logged"
 
 

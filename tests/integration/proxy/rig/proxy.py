@@ -51,10 +51,10 @@ class Proxy:
         until(15, f"{self.name} starts; {self.log}", lambda: self.process.poll() is None and (
             self.run / "loaded").exists())
 
-    def command(self, *words):
+    def command(self, *words, stdin=""):
         """Runs a subcommand of the start script, and returns its exit status and output."""
         result = subprocess.run(["/usr/local/bin/haproxy-start", *words], env=self.environment, text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60)
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, input=stdin, timeout=60)
         return result.returncode, result.stdout
 
     def reload(self):

@@ -51,8 +51,8 @@ log "the gate in --quorum mode: growing from one member to two, and back"
 # gate STATUS TEXT OPERATION HOST DEFINITION MEMBERS: zookeeper-roll must exit with STATUS and print TEXT.
 gate() {
   local code=0 said
-  said=$("$docker" exec --env HERD_IS_LEADER zookeeper zookeeper-roll --quorum zk7:2181 "$3" "$service" \
-    "$4" "$5" 0 "$6") || code=$?
+  said=$("$docker" exec --env HERD_IS_LEADER --env HERD_IS_BROKEN zookeeper zookeeper-roll --quorum zk7:2181 \
+    "$3" "$service" "$4" "$5" 0 "$6") || code=$?
   [[ $code == "$1" && $said == *"$2"* ]] || fail "$3 $4 $5: exit status $code: $said"
 }
 service=masters
@@ -84,6 +84,22 @@ gate 0 '' take m1 old "$one"
 gate 0 '' failed m1 old "$one"
 gate 3 'failed on m1' take m2 old "$two"
 gate 3 'm1 is unreachable' take m2 new m1@127.0.0.1:1,m2@127.0.0.1:2181
+
+log "a broken member does not wait for the health of the others, but for everything else"
+all_down=m1@127.0.0.1:1,m2@127.0.0.1:1
+HERD_IS_BROKEN=true gate 3 'failed on m1' take m2 old "$all_down"
+HERD_IS_BROKEN=true gate 3 'm1 was removed from masters' take m2 new m2@127.0.0.1:1
+HERD_IS_BROKEN=true gate 0 '' take m2 new "$all_down"
+HERD_IS_BROKEN=true gate 3 'being replaced on m2' take m1 new "$all_down"
+gate 0 '' works m2 new "$all_down"
+HERD_IS_BROKEN=true gate 0 '' take m1 new "$all_down"
+gate 0 '' works m1 new "$all_down"
+take_without_quorum() {
+  "$docker" exec --env HERD_IS_BROKEN zookeeper zookeeper-roll "$1" zk7:1 take masters m1 new 0 "$all_down"
+}
+expect 3 take_without_quorum --member
+HERD_IS_BROKEN=true expect 0 take_without_quorum --member
+HERD_IS_BROKEN=true expect 3 take_without_quorum --quorum
 
 log "m4 replaces m3: the quorum size stays two, so m4 joins before m1 and m2 are updated"
 service=moving

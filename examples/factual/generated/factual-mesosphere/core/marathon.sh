@@ -73,7 +73,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+gate_image=registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'

@@ -1618,6 +1618,15 @@ report_mounts() {
 # drain_for_caller ARG...: runs drain_servers with the next routes that the caller has sent.
 drain_for_caller() { drain_servers "$work/haproxy" "$@"; }
 
+# give_login PROXY SECRET: makes a running proxy use the caller's new password for Marathon, and changes nothing else.
+# This lasts until the proxy is updated. A failure is no reason to stop, because that update has the password too.
+give_login() {
+  local proxy=$1 secret=$2
+  is_proxy_up "$proxy" || return 0
+  docker_within 30 exec --interactive "$proxy" haproxy-start login <"$work/secrets/$secret" &>/dev/null ||
+    echo "proxy $proxy has not accepted the new password, so it finds no new tasks until its update" >&2
+}
+
 # Reports the routes of each proxy of this deployment that runs or starts at boot, even if it is no longer declared.
 report_route_tables() {
   local id name
@@ -2840,6 +2849,7 @@ declare -gA operations=(
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_for_caller'
   ['resume']='admitted end_draining'
+  ['give_login']='admitted give_login'
   ['restore_routes']='admitted restore_routes'
 
   ['note_failures']='admitted note_failures'

@@ -314,6 +314,10 @@ command_servers() {
 # set_servers SETTING SERVER...
 set_servers() { command_servers "set server %s $1" "${@:2}"; }
 
+# require_new_checks SERVER...: marks drained servers as down until they pass a health check. There are no checks in
+# the state `maint`, and a server that leaves it would count as up.
+require_new_checks() { command_servers 'set server %s state drain;set server %s health down' "$@"; }
+
 # point_server SERVER ADDRESS:PORT: changes the address of a server. ADDRESS may be the name of a container; nothing
 # changes if the proxy cannot resolve it.
 point_server() {
@@ -949,7 +953,8 @@ expire_drain() {
   local server
   local -a servers
   read_servers "$drained_list" servers
-  set_servers 'state ready' "${servers[@]}" || true # a proxy that is not running has forgotten the state
+  require_new_checks "${servers[@]}" || true # a proxy that is not running has forgotten the state
+  set_servers 'state ready' "${servers[@]}" || true
   for server in "${servers[@]}"; do
     echo "$server" >>"$watched_list"
   done
@@ -1188,7 +1193,7 @@ busy_servers=() # those whose requests in progress drain_servers waits for
 # Without end_draining, the servers return after SECONDS and `stop_seconds`.
 drain_servers() {
   local directory=$1 seconds=60 peers entry proxy server
-  local -a watched
+  local -a watched active
   shift
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
@@ -1207,6 +1212,7 @@ drain_servers() {
     fi
   done
   unlock_drain
+  active=("${busy_servers[@]}")
 
   # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
   read_servers "$watched_list" watched
@@ -1217,6 +1223,9 @@ drain_servers() {
     fi
   done
   await_idle_servers "${busy_servers[@]}"
+
+  # This stops the health checks. One that is sent to a removed container hangs, and delays that of its successor.
+  set_servers 'state maint' "${active[@]}" || true
 }
 
 # drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
@@ -1308,10 +1317,21 @@ recheck_servers() {
   for server in "${drained[@]}"; do
     if is_route_changing "$server"; then
       restore_routes "$server"
+    else
+      follow_container "$server"
     fi
   done
-  # There are no checks in the state `maint`.
-  command_servers 'set server %s state drain;set server %s health down' "${drained[@]}"
+  require_new_checks "${drained[@]}"
+}
+
+# follow_container SERVER: gives the server of a private port the address of the present container. HAProxy would learn
+# it only a second later, and would check the removed container meanwhile.
+follow_container() {
+  local server=$1
+  find_server_field present "$server" private
+  [[ -n $REPLY ]] || return 0
+  find_server_field present "$server" address
+  point_server "$server" "$REPLY"
 }
 
 # resume_servers SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.

@@ -169,6 +169,10 @@ drift_check=() # its timeout in seconds, and then its command
 # Calls `run_check` for each entry of `checks`; see outcomes.sh.
 declared_checks() { :; }
 
+# Returns in REPLY how long a program gets to start or to reload before its first check. A longer `ready` would only
+# keep a healthy container waiting.
+first_check_delay() { REPLY=$((settle_seconds < 3 ? settle_seconds : 3)); }
+
 has_gate() { ((${#gate[@]} > 0)); }
 
 # set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.
@@ -411,6 +415,7 @@ find_predecessors() {
 #   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
 #   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --lacks-quorum       Most members are down, so keep a new container that is not healthy, and exit with status 3.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
@@ -439,6 +444,7 @@ declare -gA options=(
   [kill]=''
   [checks]=''
   [require_peers]=''
+  [lacks_quorum]=''
   [keep_surge]=''
   [allow_init_change]=''
   [rm]=''
@@ -523,6 +529,7 @@ parse_option() {
     --checks) options[checks]=yes ;;
     --kill) options[kill]=yes ;;
     --require-peers) options[require_peers]=yes ;;
+    --lacks-quorum) options[lacks_quorum]=yes ;;
     --keep-surge) options[keep_surge]=yes ;;
     --init-volume=?*) empty_volumes+=("$value") ;;
     --skip-gate=?*) skipped_gates+=("$value") ;;
@@ -3503,6 +3510,9 @@ is_waiting_for_peers() {
   ((${#missing_peers[@]} > 0))
 }
 
+# Tests whether other hosts may be the reason why the container is not healthy.
+may_lack_peers() { is_waiting_for_peers || [[ -n ${options[lacks_quorum]} ]]; }
+
 # ==== service/network/isolation.sh ====================================================================================
 # The service's part in the isolation of containers: the MAC addresses by which the firewall knows its containers, and
 # its rules. See host/isolation.sh.
@@ -4094,254 +4104,6 @@ release_stale_port() {
   wait_for_docker
 }
 
-# ==== service/gate.sh =================================================================================================
-# The rolling-update gate.
-#
-# Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
-# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
-# is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-
-# One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
-# digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
-# without the file has never run the service.
-roll_digest='' # identifies the desired definition; the same on all hosts
-
-# write_roll_state STATE
-write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
-
-# Returns the state in REPLY, which is empty if there is none.
-read_roll_state() {
-  REPLY=''
-  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
-    REPLY=$(<"${path_of[roll]/<service>/$service}")
-  fi
-}
-
-# Sets `roll_digest`. The gate uses it to update the leader last. It covers the image's reference and recorded ID,
-# because images that are built on each host have different IDs. Its first word is a version: changing that makes every
-# host report its definition to the gate again.
-find_roll_digest() {
-  local member
-  has_gate || return 0
-  roll_digest=$(
-    for member in "${hosts[@]}"; do
-      at_host "$member"
-      definition
-      printf '%s\0' herd-roll-3 "$member" "${recorded_ids:-$recorded_id}" "$health_command" "${secret_env[@]}" \
-        "${run_command[@]}"
-    done | sha256sum
-  )
-  roll_digest=${roll_digest%% *}
-}
-
-# Tests whether the gate has yet to learn that this host runs the desired definition.
-is_outcome_unreported() { has_gate && read_roll_state && [[ $REPLY != "$roll_digest" ]]; }
-
-# Returns the status of the leader check, or 1 if there is none.
-is_leader() {
-  ((${#leader_check[@]} > 0)) && container_message 15 exec "$service" "${leader_check[@]}" >/dev/null
-}
-
-# is_gated ID: tests whether stopping an inspected container needs the gate's approval.
-is_gated() { has_gate && is_running "$1"; }
-
-# report_waiting REASON [SERVICE]
-report_waiting() {
-  report_string waiting "$1"
-  print_report service "${2:-$service}"
-}
-
-# --- Running the command ---
-
-# Prints HOST@ADDRESS:PORT for each member, separated by commas.
-print_members() (
-  local member list=''
-  [[ -n $ready_port ]] || return 0
-  for member in "${hosts[@]}"; do
-    at_host "$member"
-    list+=,$member@$address:$ready_port
-  done
-  printf '%s' "${list#,}"
-)
-
-# run_gate OPERATION SERVICE DEFINITION SECONDS [FLAG...]: runs the gate in a temporary container with the FLAGs and the
-# service's installed secrets, and prints its output. This works even if the service's own container is broken.
-run_gate() {
-  local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
-  local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
-  words+=("${@:5}")
-  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
-    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
-  fi
-  # The image may belong to a service that does not run on this host.
-  fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
-  gate_image_id=$REPLY
-  container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
-    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
-    adapt_gate_advice "$name"
-}
-
-# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
-# run the scripts.
-adapt_gate_advice() {
-  sed -E "${is_run_by_herdc:+
-    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
-    s/; [^;]*\\.sh\\b.*//
-    s/this script/the source/
-  }"
-}
-
-# gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.
-gate_network_flags() {
-  local -n network_flags=$1
-  network_flags=("${host_entries[@]/#/--add-host=}" ${flag_value[network]:+"--network=${flag_value[network]}"})
-  helper_flags "$1"
-}
-
-# ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
-ask_gate() {
-  local status=0
-  local -a network
-  gate_network_flags network
-  show_activity "waiting for the rolling-update gate of $service"
-  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
-  end_activity
-  return "$status"
-}
-
-# --- Operations ---
-
-# Exits if the gate reports that the data on this host belongs to another member. Other errors of the gate are ignored.
-require_own_member() {
-  local flag reason status=0
-  local -a data_flags=()
-  has_gate || return 0
-  for flag in "${flags[@]}"; do
-    case $flag in
-      --env=* | --user=*) data_flags+=("$flag") ;;
-      --mount=*"source=$state_root/"*) ;; # configuration and secrets, which may not exist yet
-      --mount=*) data_flags+=("$flag,readonly") ;;
-    esac
-  done
-  reason=$(ask_gate data "$roll_digest" 0 "${data_flags[@]}") || status=$?
-  ((status != waiting)) || die "$could_not_run" "nothing was changed: $reason"
-}
-
-# may_join: passes the gate before the first start on this host, or returns 3. The gate allows it if no ensemble exists
-# yet. An error of the gate blocks the start, because an extra member could create a second quorum.
-may_join() {
-  local reason status=0
-  read_roll_state
-  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
-  reason=$(ask_gate join "$roll_digest" 0) || status=$?
-  ((status != 0)) || return 0
-
-  reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
-  report_waiting "$reason"
-  return "$waiting"
-}
-
-# enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
-enter_gate() {
-  is_running "$1" || return 0
-  if has_gate && is_gate_skipped "$service"; then
-    log "bypassing the rolling-update gate (--skip-gate)"
-  elif has_gate; then
-    take_rolling_lock
-  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
-    postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
-  fi
-}
-
-take_rolling_lock() {
-  local reason status=0
-  local -a leader_flags=()
-  if ! write_roll_state waits; then
-    postpone_update "cannot write to ${path_of[roll]%/*}"
-    return "$waiting"
-  fi
-  if is_leader; then
-    leader_flags=(--env=HERD_IS_LEADER=true)
-  fi
-  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${leader_flags[@]}") || status=$?
-  ((status != 0)) || return 0
-
-  postpone_update "${reason:-${gate[0]} exited with status $status}" || true
-  log_error "the running container was not changed; try again later," \
-    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
-  return "$waiting"
-}
-
-# postpone_update REASON: reports the reason, and returns 3.
-postpone_update() {
-  log_error "update postponed: $1"
-  report_waiting "$1"
-  return "$waiting"
-}
-
-# leave_gate OUTCOME: reports the outcome and releases the lock. OUTCOME is `works` (the new container is healthy),
-# `failed` (rolled back) or `back` (rolled back without a health check). Returns 3 if the lock is kept because a member
-# is still missing.
-leave_gate() {
-  local outcome=$1 state reason status=0 seconds=0
-  is_outcome_unreported || return 0
-  read_roll_state
-  state=$REPLY
-  if [[ $state == waits ]]; then
-    seconds=${options[wait]}
-  fi
-
-  reason=$(ask_gate "$outcome" "$roll_digest" "$seconds") || status=$?
-  if ((status != 0)); then
-    [[ $state == waits ]] || return 0 # this host holds no lock, and the next run reports the outcome again
-    log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $status};" \
-      "$run_again"
-    report_waiting "still holding the rolling-update lock: $reason"
-    return "$waiting"
-  fi
-
-  if [[ $outcome == works ]]; then
-    state=$roll_digest
-  elif [[ -n $state ]]; then
-    state=$outcome
-  else
-    return 0 # the first start has failed, so the next one must pass may_join again
-  fi
-  write_roll_state "$state" ||
-    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
-}
-
-# may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
-# 3. The FLAGs are those of run_gate.
-may_leave() {
-  local id=$1 name=$2 reason status=0
-  local container_name=${container[$id.name]}
-  if [[ ${container[$id.state]} == paused ]]; then
-    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
-    return "$could_not_run"
-  fi
-  has_gate || return 0
-  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
-  ((status != 0)) && ! is_gate_skipped "$name" || return 0
-
-  reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
-  report_waiting "$reason" "$name"
-  return "$waiting"
-}
-
-# Implements --break-lock.
-break_rolling_lock() {
-  local reason
-  if ! has_gate; then
-    log "the service has no rolling-update gate, so there is no lock"
-    return 0
-  fi
-  reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
-  log "the rolling-update lock is released${reason:+; $reason}"
-}
-
 # ==== service/health.sh ===============================================================================================
 # Whether a container is healthy.
 #
@@ -4464,6 +4226,17 @@ command_timeout_of() {
 # passes_check ID
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
+# is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
+# still calls healthy may only be waiting for an election. A request has no result of Docker.
+is_broken() {
+  local id=$1
+  if is_crashing "$id"; then
+    ! is_running "$id" || [[ $health != healthy ]]
+  else
+    [[ $health == unhealthy && ${container[$id.health]} =~ ^(unhealthy|none)$ ]]
+  fi
+}
+
 # is_starting ID: tests whether a container is in its start period. That ends when it has passed a check of Docker.
 is_starting() {
   local id=$1 start_period
@@ -4551,7 +4324,7 @@ poll_health() {
     forget_details "$id"
   done
 
-  if [[ ${options[trial]} == brief ]] || { is_running "$id" && is_waiting_for_peers; }; then
+  if [[ ${options[trial]} == brief ]] || { is_running "$id" && may_lack_peers; }; then
     return "$waiting"
   fi
   return "$failed"
@@ -4573,26 +4346,28 @@ has_become_healthy() {
   elif ((waited < options[wait])) && has_previous_completed; then
     return 1 # its exit status is worth waiting for
   elif [[ $health == none ]]; then
-    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
+    # If `ready` is longer than --wait, the caller watches the container afterwards.
+    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds || steady >= options[wait]))
   else
     [[ $health == healthy ]] && has_settled "$id" "$steady"
   fi
 }
 
 # has_settled ID SECONDS_WITHOUT_CRASH: unlike a request, a command may pass before the program has really started. So
-# it counts only after `ready`, or once Docker has a result too.
+# it counts only after a delay, or once Docker has a result too.
 has_settled() {
-  local id=$1 steady=$2
+  local id=$1 steady=$2 delay
   settle_time
-  [[ ${container[$id.health]} == starting ]] && ((steady < REPLY)) || return 0
+  delay=$REPLY
+  [[ ${container[$id.health]} == starting ]] && ((steady < delay)) || return 0
   seconds_since "${container[$id.started]}"
-  ((REPLY > settle_seconds)) # both times are rounded down
+  ((REPLY > delay)) # both times are rounded down
 }
 
-# Returns in REPLY the seconds of `ready`, unless this run waits for less.
+# Returns in REPLY the result of first_check_delay, unless this run waits for less.
 settle_time() {
-  time_limit
-  REPLY=$((settle_seconds < REPLY ? settle_seconds : REPLY))
+  first_check_delay
+  REPLY=$((options[wait] < REPLY ? options[wait] : REPLY))
 }
 
 # is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
@@ -4603,7 +4378,7 @@ is_out_of_time() {
   ((waited >= REPLY)) || return 1
   [[ $health == starting && ${options[trial]} != brief ]] || return 0
   start_period_of "$id"
-  ((waited >= REPLY)) || is_waiting_for_peers
+  ((waited >= REPLY)) || may_lack_peers
 }
 
 # The next two functions wait until another inspection is likely to be the last one, because each costs a process.
@@ -4618,7 +4393,7 @@ pause_after_start() {
   elif has_command_check; then
     await_container_event "$id" "$seconds"
   else
-    sleep "$((seconds < 5 ? seconds : 5))"
+    sleep "$seconds"
   fi
 }
 
@@ -4651,6 +4426,277 @@ show_check_output() {
     log_error "last health check output:"
     hide_secrets <<<"$check_output" | { grep . || true; } | tail -n 5 | log_quoted
   fi
+}
+
+# ==== service/gate.sh =================================================================================================
+# The rolling-update gate.
+#
+# Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
+# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that has stopped is
+# started without the gate. For a broken one, the gate skips the health of the others, because the update may be the
+# repair of all of them. docs/concepts/rolling-updates.md describes the operations of the command.
+
+# One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
+# digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
+# without the file has never run the service.
+roll_digest='' # identifies the desired definition; the same on all hosts
+
+is_repair='' # `yes` if enter_gate has found the container broken
+
+# write_roll_state STATE
+write_roll_state() { write_durably "${path_of[roll]/<service>/$service}" 0644 "$1"; }
+
+# Returns the state in REPLY, which is empty if there is none.
+read_roll_state() {
+  REPLY=''
+  if [[ -r ${path_of[roll]/<service>/$service} ]]; then
+    REPLY=$(<"${path_of[roll]/<service>/$service}")
+  fi
+}
+
+# Sets `roll_digest`. The gate uses it to update the leader last. It covers the image's reference and recorded ID,
+# because images that are built on each host have different IDs. Its first word is a version: changing that makes every
+# host report its definition to the gate again.
+find_roll_digest() {
+  local member
+  has_gate || return 0
+  roll_digest=$(
+    for member in "${hosts[@]}"; do
+      at_host "$member"
+      definition
+      printf '%s\0' herd-roll-3 "$member" "${recorded_ids:-$recorded_id}" "$health_command" "${secret_env[@]}" \
+        "${run_command[@]}"
+    done | sha256sum
+  )
+  roll_digest=${roll_digest%% *}
+}
+
+# Tests whether the gate has yet to learn that this host runs the desired definition.
+is_outcome_unreported() { has_gate && read_roll_state && [[ $REPLY != "$roll_digest" ]]; }
+
+# Returns the status of the leader check, or 1 if there is none.
+is_leader() {
+  ((${#leader_check[@]} > 0)) && container_message 15 exec "$service" "${leader_check[@]}" >/dev/null
+}
+
+# is_gated ID: tests whether stopping an inspected container needs the gate's approval.
+is_gated() { has_gate && is_in_service "$1"; }
+
+# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
+is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
+
+# report_waiting REASON [SERVICE]
+report_waiting() {
+  report_string waiting "$1"
+  print_report service "${2:-$service}"
+}
+
+# --- Running the command ---
+
+# Prints HOST@ADDRESS:PORT for each member, separated by commas.
+print_members() (
+  local member list=''
+  [[ -n $ready_port ]] || return 0
+  for member in "${hosts[@]}"; do
+    at_host "$member"
+    list+=,$member@$address:$ready_port
+  done
+  printf '%s' "${list#,}"
+)
+
+# run_gate OPERATION SERVICE DEFINITION SECONDS [FLAG...]: runs the gate in a temporary container with the FLAGs and the
+# service's installed secrets, and prints its output. This works even if the service's own container is broken.
+run_gate() {
+  local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
+  local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
+  words+=("${@:5}")
+  if [[ -d ${path_of[secrets]/<service>/$name} ]]; then
+    words+=("--mount=type=bind,source=${path_of[secrets]/<service>/$name},target=/run/secrets,readonly")
+  fi
+  # The image may belong to a service that does not run on this host.
+  fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
+  gate_image_id=$REPLY
+  container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
+    adapt_gate_advice "$name"
+}
+
+# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
+# run the scripts.
+adapt_gate_advice() {
+  sed -E "${is_run_by_herdc:+
+    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
+    s/; [^;]*\\.sh\\b.*//
+    s/this script/the source/
+  }"
+}
+
+# gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.
+gate_network_flags() {
+  local -n network_flags=$1
+  network_flags=("${host_entries[@]/#/--add-host=}" ${flag_value[network]:+"--network=${flag_value[network]}"})
+  helper_flags "$1"
+}
+
+# ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.
+ask_gate() {
+  local status=0
+  local -a network
+  gate_network_flags network
+  show_activity "waiting for the rolling-update gate of $service"
+  run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
+  end_activity
+  return "$status"
+}
+
+# --- Operations ---
+
+# Exits if the gate reports that the data on this host belongs to another member. Other errors of the gate are ignored.
+require_own_member() {
+  local flag reason status=0
+  local -a data_flags=()
+  has_gate || return 0
+  for flag in "${flags[@]}"; do
+    case $flag in
+      --env=* | --user=*) data_flags+=("$flag") ;;
+      --mount=*"source=$state_root/"*) ;; # configuration and secrets, which may not exist yet
+      --mount=*) data_flags+=("$flag,readonly") ;;
+    esac
+  done
+  reason=$(ask_gate data "$roll_digest" 0 "${data_flags[@]}") || status=$?
+  ((status != waiting)) || die "$could_not_run" "nothing was changed: $reason"
+}
+
+# may_join: passes the gate before the first start on this host, or returns 3. The gate allows it if no ensemble exists
+# yet. An error of the gate blocks the start, because an extra member could create a second quorum.
+may_join() {
+  local reason status=0
+  read_roll_state
+  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
+  reason=$(ask_gate join "$roll_digest" 0) || status=$?
+  ((status != 0)) || return 0
+
+  reason=${reason:-the gate exited with status $status}
+  log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
+  report_waiting "$reason"
+  return "$waiting"
+}
+
+# enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
+enter_gate() {
+  local id=$1
+  is_in_service "$id" && { has_gate || [[ -n ${options[require_peers]} ]]; } || return 0
+  if is_gate_skipped "$service"; then
+    log "bypassing the rolling-update gate (--skip-gate)"
+    return 0
+  fi
+
+  check_health "$id" 1
+  if is_broken "$id"; then
+    is_repair=yes
+  fi
+  if has_gate; then
+    take_rolling_lock
+  elif [[ -z $is_repair ]] && is_waiting_for_peers; then
+    postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
+  fi
+}
+
+take_rolling_lock() {
+  local reason status=0
+  local -a member_flags=()
+  if ! write_roll_state waits; then
+    postpone_update "cannot write to ${path_of[roll]%/*}"
+    return "$waiting"
+  fi
+  if [[ -n $is_repair ]]; then
+    member_flags=(--env=HERD_IS_BROKEN=true)
+  elif is_leader; then
+    member_flags=(--env=HERD_IS_LEADER=true)
+  fi
+  reason=$(ask_gate take "$roll_digest" "${options[gate_wait]:-${options[wait]}}" "${member_flags[@]}") || status=$?
+  ((status != 0)) || return 0
+
+  postpone_update "${reason:-${gate[0]} exited with status $status}" || true
+  log_error "the running container was not changed; try again later," \
+    "or use $(quoted "--skip-gate=$service") if the other members are permanently lost"
+  return "$waiting"
+}
+
+# postpone_update REASON: reports the reason, and returns 3.
+postpone_update() {
+  log_error "update postponed: $1"
+  report_waiting "$1"
+  return "$waiting"
+}
+
+# leave_gate OUTCOME: reports the outcome and releases the lock. OUTCOME is `works` (the new container is healthy),
+# `failed` (rolled back) or `back` (rolled back without a health check). Returns 3 if the lock is kept because a member
+# is still missing.
+leave_gate() {
+  local outcome=$1 state reason status=0 seconds=0
+  is_outcome_unreported || return 0
+  read_roll_state
+  state=$REPLY
+  if [[ $state == waits ]]; then
+    seconds=${options[wait]}
+  fi
+
+  reason=$(ask_gate "$outcome" "$roll_digest" "$seconds") || status=$?
+  if ((status != 0)); then
+    [[ $state == waits ]] || return 0 # this host holds no lock, and the next run reports the outcome again
+    log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $status};" \
+      "$run_again"
+    report_waiting "still holding the rolling-update lock: $reason"
+    return "$waiting"
+  fi
+
+  if [[ $outcome == works ]]; then
+    state=$roll_digest
+  elif [[ -n $state ]]; then
+    state=$outcome
+  else
+    return 0 # the first start has failed, so the next one must pass may_join again
+  fi
+  write_roll_state "$state" ||
+    log_error "cannot write to ${path_of[roll]%/*}: the next run will report this outcome again"
+}
+
+# Releases the lock after a repair that has to wait for other members, because those may need it for their own.
+yield_gate() {
+  if has_gate && [[ -n $is_repair ]]; then
+    ask_gate back "$roll_digest" 0 >/dev/null || true
+  fi
+}
+
+# may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
+# 3. The FLAGs are those of run_gate.
+may_leave() {
+  local id=$1 name=$2 reason status=0
+  local container_name=${container[$id.name]}
+  if [[ ${container[$id.state]} == paused ]]; then
+    log_error "container $container_name is paused; run \`docker unpause $(quoted "$container_name")\` first"
+    return "$could_not_run"
+  fi
+  has_gate || return 0
+  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
+  ((status != 0)) && ! is_gate_skipped "$name" || return 0
+
+  reason=${reason:-the gate exited with status $status}
+  log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
+  report_waiting "$reason" "$name"
+  return "$waiting"
+}
+
+# Implements --break-lock.
+break_rolling_lock() {
+  local reason
+  if ! has_gate; then
+    log "the service has no rolling-update gate, so there is no lock"
+    return 0
+  fi
+  reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
+  log "the rolling-update lock is released${reason:+; $reason}"
 }
 
 # ==== service/network/unreferenced.sh =================================================================================
@@ -5774,7 +5820,8 @@ reload_service() {
   send_reload_signal || return 2
 
   if ((${#config_verify[@]} == 0)); then
-    sleep "$settle_seconds" # without a verification command, the process only has to keep running
+    first_check_delay
+    sleep "$REPLY" # without a verification command, the process only has to keep running
     reinspect_container "$id" && is_running "$id" && [[ ${container[$id.started]} == "$started" ]] || return 1
   elif ! output=$(container_message "$command_seconds" exec "$service" "${config_verify[@]}"); then
     printf '%s\n' "$output" | hide_secrets | tail -n 10 | log_quoted
@@ -6295,10 +6342,6 @@ recover_adoption() {
 # ==== service/reports.sh ==============================================================================================
 # The report about a service or a job; see docs/reference/host-reports.md.
 
-# The uptime that a deployment requires of a new container, because a program may pass its first health check and then
-# crash. The caller waits for it once, after all updates. Nomad's `min_healthy_time` has the same default.
-readonly monitor_seconds=10
-
 missing_images=() # the references of the service's images that this host lacks
 
 # report_process ID: adds the members about the process of an inspected container.
@@ -6309,14 +6352,11 @@ report_process() {
   report_string restart_count "${container[$1.restarts]#0}"
 }
 
-# report_monitor_time ID: adds for how many more seconds an inspected container must keep running.
-report_monitor_time() {
+# report_uptime ID: adds for how long an inspected container has run, so that the caller need not watch it that long.
+report_uptime() {
   is_running "$1" || return 0
   seconds_since "${container[$1.started]}"
-  local uptime=$((REPLY > 0 ? REPLY : 0)) # the clock may have been set back
-  if ((uptime < monitor_seconds)); then
-    report_string monitor_seconds "$((monitor_seconds - uptime))"
-  fi
+  report_string uptime_seconds "$((REPLY > 0 ? REPLY : 0))" # the clock may have been set back
 }
 
 report_missing_images() {
@@ -6466,6 +6506,10 @@ report_container() {
   is_leader || leader_status=$?
   if ((leader_status == 0)); then
     report_flag leader
+  fi
+
+  if is_broken "$id"; then
+    report_flag broken
   fi
 
   if has_completed "$id"; then
@@ -6682,7 +6726,7 @@ suspend_predecessors() {
 
 # Waits for the container, and then commits the action. If it is unhealthy, `abort` starts the previous container,
 # without waiting for its health, and exits with status 1. The exceptions are a container that may only lack its peers
-# (see is_waiting_for_peers), and one that stays on trial. Then nothing is rolled back, and this returns `waiting`.
+# (see may_lack_peers), and one that stays on trial. Then nothing is rolled back, and this returns `waiting`.
 confirm_action() {
   local id=${id_of[$service]} treatment=touched status=0
   case $action:$phase:${options[trial]} in
@@ -6745,8 +6789,14 @@ leave_on_trial() {
 
 wait_for_other_hosts() {
   local reachable="$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port"
-  log "$reachable; $(advice 'run this script on' 'deploy to') ${missing_peers[*]}"
-  report_waiting "$reachable, but not ${missing_peers[*]}"
+  if ((${#missing_peers[@]} > 0)); then
+    log "$reachable; $(advice 'run this script on' 'deploy to') ${missing_peers[*]}"
+    report_waiting "$reachable, but not ${missing_peers[*]}"
+  else
+    show_log "$service"
+    report_waiting 'the new container is not healthy, but may only lack a quorum'
+  fi
+  yield_gate
   if has_two_containers; then
     record_inputs # the next run resumes from here, and can still roll back
   else
@@ -6799,7 +6849,7 @@ commit_action() {
     flush_action "$id"
   fi
   report_process "$id"
-  report_monitor_time "$id" # also without a change: an earlier run may have started it and waited for its peers
+  report_uptime "$id" # also without a change: an earlier run may have started it and waited for its peers
   print_service_report "$action"
 }
 

@@ -1,14 +1,26 @@
 # Deploys the service, agent pool or scheduler `herd_name` on this host. site.yml may also set:
 #
-#   herd_kind         `agent` or `launcher`, instead of `service`
+#   herd_kind         `agent`, `launcher` or `login`, instead of `service`
 #   herd_postpone_to  the group for a host that has to wait for others; without it, the host waits for `herd_wait` seconds
 - name: Deploy {{ herd_name }}
   vars:
     herd_step: "{{ herd_own.steps[herd_kind][herd_name] | combine({'may_postpone': herd_postpone_to != ''}) }}"
+    herd_is_broken: "{{ herd_member.results | map(attribute='is_broken', default=false) | first | default(false) }}"
     herd_is_permitted: "{{ herd_permits.results | rejectattr('is_done', 'defined') | list | length == 0 }}"
   block:
+    - name: Check whether this member of {{ herd_name }} is broken
+      herd_host: { operation: examine_member, plan: "{{ herd_plan }}", step: "{{ herd_step | to_json }}" }
+      loop: "{{ [inventory_hostname] if herd_step.members else [] }}"
+      become: true
+      register: herd_member
+      ignore_unreachable: true
+      ignore_errors: true
+
     - name: Check the other members, drain the host, and stop a predecessor of {{ herd_name }}
-      herd_host: { operation: permit, plan: "{{ herd_plan }}", step: "{{ herd_step | to_json }}" }
+      herd_host:
+        operation: permit
+        plan: "{{ herd_plan }}"
+        step: "{{ herd_step | combine({'is_broken': herd_is_broken | bool}) | to_json }}"
       loop: "{{ herd_step.asked_hosts }}"
       delegate_to: "{{ item }}"
       become: true

@@ -18,7 +18,8 @@
 # other change. If the quorum size grows, running members must receive it before new ones join, or two quorums might not
 # overlap. If it stays the same, new members join first, so that a quorum is running while the rest are replaced.
 #
-# If HERD_IS_LEADER is set, HOST is the leader of its service, and is updated last.
+# If HERD_IS_LEADER is set, HOST is the leader of its service, and is updated last. If HERD_IS_BROKEN is set, HOST does
+# not work, so it does not wait for the health of the others.
 #
 # State in ZooKeeper: /herd/lock contains "HOST SERVICE" of the lock holder, or a note that the membership is being
 # changed. /herd/SERVICE@HOST contains the definition that HOST runs, or "failed" and the definition that failed. With
@@ -74,6 +75,13 @@ sub required_new_members {
     return keys(%peer) - @absent == quorum_size() ? @absent : ();
 }
 
+# Returns whether no quorum can depend on HOST. A ZooKeeper member that still serves may only have a bad health check.
+sub is_broken {
+    return 0 if !$ENV{HERD_IS_BROKEN};
+    my %voter = $member ? voters() : ();
+    return !($voter{$host} && read_metrics($voter{$host})->{zk_server_state});
+}
+
 # Returns why HOST must not be stopped now, or an empty string.
 sub stop_blocker {
     my ($problem, $leader, @voters) = check_ensemble($member ? $host : ());
@@ -81,14 +89,17 @@ sub stop_blocker {
     return "@unknown " . (@unknown > 1 ? 'are' : 'is')
         . ' in the ensemble but not in this script; use the latest generated directory, '
         . "or run core/$service-members.sh first if the host was removed from the source" if @unknown;
-    return $problem if $problem;
     # Hosts without a record are ignored: they are about to be added.
     for my $other (others()) {
         return departed_problem($other) if $quorum && !$peer{$other};
-        return "$other is unreachable" if $peer{$other} && !connect_to($peer{$other});
         return "the new definition failed on $other; fix it there first"
             if definition_on($other) eq "failed $definition";
     }
+    return '' if is_broken();
+
+    return $problem if $problem;
+    my ($unreachable) = grep { $peer{$_} && !connect_to($peer{$_}) } others();
+    return "$unreachable is unreachable" if $unreachable;
     my @needed = $quorum ? required_new_members() : ();
     return "stopping $host would lose the quorum; run this script on @needed first" if @needed;
     my @followers = $member && $leader eq $host ? @voters : $ENV{HERD_IS_LEADER} ? grep { $peer{$_} } others() : ();
@@ -123,17 +134,13 @@ sub take {
     return $reason;
 }
 
-# Writes this host's record, and releases the lock once all members are serving. A host without the lock only writes.
+# Writes this host's record, and releases the lock if it has it. A member that is down may need the lock for its repair,
+# and `take` keeps the others from stopping meanwhile.
 sub release_and_record {
     my ($record) = @_;
-    my $owns = lock_owner() eq "$host $service";
-    if ($owns) {
-        my ($problem) = check_ensemble();
-        return $problem if $problem;
-    }
     create_node('/herd', '');
     put_node(record_of($host), $record) if $record;
-    delete_node('/herd/lock')           if $owns;
+    release();
     return '';
 }
 
@@ -193,7 +200,9 @@ my %operations = (
 sub run_operation {
     my ($operation) = @_;
     return check_data() if $operation eq 'data';
-    open_session(@servers) or return $operation eq 'join' ? '' : 'the ensemble has no quorum';
+    # Without a quorum there is no lock, and nothing that the first start or the repair of a member could break.
+    my $needs_no_lock = $operation eq 'join' || ($operation eq 'take' && $member && $ENV{HERD_IS_BROKEN});
+    open_session(@servers) or return $needs_no_lock ? '' : 'the ensemble has no quorum';
     my $reason = eval { $operations{$operation}->() } // "ZooKeeper: $@";
     close_session();
     chomp $reason;

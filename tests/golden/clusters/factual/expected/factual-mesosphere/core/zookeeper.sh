@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=1024
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.prod.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+    registry.prod.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
   )
   host_names=(
     ops100:10.0.0.100

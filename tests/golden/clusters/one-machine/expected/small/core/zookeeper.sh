@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    small.invalid/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+    small.invalid/zookeeper:4802c221f8c4123409192d019aa2158d
   )
   host_names=(
     box1:192.168.1.10
@@ -59,7 +59,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=small.invalid/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+gate_image=small.invalid/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -72,7 +72,7 @@ ready_port=8080
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.east.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+gate_image=registry.east.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll
   'east-ops1:2181,east-ops2:2181,east-ops3:2181'

@@ -36,7 +36,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.east.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+    registry.east.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
   )
   host_names=(
     east-ops1:10.1.0.1
@@ -61,7 +61,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.east.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+gate_image=registry.east.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
-    edge-test.invalid/haproxy:272ba47a4bd753f3371ec692907ddfdc
+    edge-test.invalid/haproxy:48baac787f1cf7f785466da789c34bbf
   )
   host_names=(
     edge1:10.88.0.1

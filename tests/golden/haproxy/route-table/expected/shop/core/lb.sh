@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/lb,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/lb,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/lb,target=/etc/hosts'
-    shop.invalid/haproxy:272ba47a4bd753f3371ec692907ddfdc
+    shop.invalid/haproxy:48baac787f1cf7f785466da789c34bbf
   )
   host_names=(
     ops1:10.0.0.1

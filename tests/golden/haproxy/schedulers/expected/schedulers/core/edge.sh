@@ -31,7 +31,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.org/haproxy:272ba47a4bd753f3371ec692907ddfdc
+    registry.example.org/haproxy:48baac787f1cf7f785466da789c34bbf
   )
   host_names=(
     ops1:10.0.0.1

@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside,target=/etc/hosts'
-    demo.invalid/haproxy:272ba47a4bd753f3371ec692907ddfdc
+    demo.invalid/haproxy:48baac787f1cf7f785466da789c34bbf
   )
   host_network_ports=(
     8000/tcp

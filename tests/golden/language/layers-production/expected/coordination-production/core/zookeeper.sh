@@ -40,7 +40,7 @@ definition() {
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --label=racks=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:92d8809f9cc218ce2a0cf5f9398a84d9
+    registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
   )
   host_names=(
     zk1:10.1.0.11

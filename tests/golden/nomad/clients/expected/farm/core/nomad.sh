@@ -46,7 +46,7 @@ definition() {
     --env=SETTING_server.heartbeat_grace=30s
     --env=TOKEN_FILE=/run/secrets/nomad-token
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/nomad,target=/etc/hosts'
-    farm.invalid/nomad-agent:0b0544ffe8149b68cf16cc816d288e06@sha256:run-herdc-lock
+    farm.invalid/nomad-agent:08ebd4f29431eb79a53fe07ceb0c9fec@sha256:run-herdc-lock
   )
   host_names=(
     ops1:10.0.0.1
@@ -85,7 +85,7 @@ secret_files=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm.invalid/nomad-agent:0b0544ffe8149b68cf16cc816d288e06@sha256:run-herdc-lock
+gate_image=farm.invalid/nomad-agent:08ebd4f29431eb79a53fe07ceb0c9fec@sha256:run-herdc-lock
 gate=(
   /usr/local/bin/nomad-roll
   /run/secrets/nomad-ca

@@ -221,6 +221,11 @@ def postpone(step, reason, **details):
     return {"waiting": reason, **details}
 
 
+def examine_member(host, step):
+    """A member may have broken since the plan, as through an earlier step. It then skips the built-in gate."""
+    return {"is_broken": bool(host.attempt("member", host.release, step["name"]).summary["broken"])}
+
+
 def permit(host, step):
     """Checks a member of the built-in gate, drains the step's host in the proxies, and stops its predecessors."""
     deadline = time.monotonic() + (0 if step["may_postpone"] else host.wait)
@@ -232,7 +237,7 @@ def permit(host, step):
 
 
 def find_objection(host, step):
-    if host.name in step["members"]:
+    if host.name in step["members"] and not step["is_broken"]:
         if host.attempt("member", host.release, step["name"]).summary["health"] not in ("healthy", "running"):
             return f"the member on {host.name} is not healthy"
     if host.name in step["drained"]:
@@ -270,7 +275,11 @@ def update(host, step):
     """The `outcome` is `updated`, `postponed`, `rolled back` if the new version does not run, or else `failed`."""
     if step["kind"] == "service":
         return update_service(host, step)
-    if step["kind"] == "agent":
+    if step["kind"] == "login":
+        answer = host.call("give_login", step["name"], *step["arguments"])
+        for line in answer.log.splitlines():
+            host.note(message=f"{host.name}: {line}")
+    elif step["kind"] == "agent":
         note_manual_steps(host, host.call("run", host.release, *step["arguments"], accepted=(0, WAITING)))
     else:
         host.call("launch", host.release, step["name"], *step["arguments"])
@@ -295,7 +304,7 @@ def update_service(host, step):
     host.note(done=step["workloads"], updated=name)
     note_replaced_predecessors(host, step)
     if state["running"]:
-        until = time.time() + min(int(state["monitor_seconds"] or 0), host.wait)
+        until = time.time() + step["watch_seconds"] - int(state["uptime_seconds"] or 0)
         host.note(watched={"name": name, "restart_count": int(state["restart_count"] or 0), "until": until})
 
     # `verify` checks a service that was not healthy before, because it may need the others first.
@@ -444,7 +453,7 @@ def finish(host):
 TUNNEL_STAGES = ["set_peers", "await_handshakes", "route_peers", "drop_cleartext", "accept_cleartext", "unroute_peers",
                  "delete_tunnel"]
 OPERATIONS = {
-    **{function.__name__: function for function in (check, prepare, pull, load, permit, update, resume, verify, remove,
-                                                    prune_agent, report, judge, finish)},
+    **{function.__name__: function for function in (check, prepare, pull, load, examine_member, permit, update, resume,
+                                                    verify, remove, prune_agent, report, judge, finish)},
     **{stage: functools.partial(change_tunnel, stage) for stage in TUNNEL_STAGES},
 }

@@ -35,7 +35,17 @@ def find_steps(run):
         candidates = [describe_step(run, resource, host) for host in resource.selected_hosts]
         needed = [step for step in candidates if step.reasons]
         steps += sorted(needed, key=lambda step: (step.is_healthy, step.is_verified, bool(step.report["leader"])))
-    return steps
+    return steps + [login for step in steps if (login := find_login(step))]
+
+
+def find_login(step):
+    """Returns the step that gives a running proxy its new password for Marathon before its update, or None."""
+    proxy = step.resource
+    changes_login = any(change.startswith(f"secret {proxy.marathon_login}:") for change in step.report["changes"])
+    if not (changes_login and step.is_healthy):
+        return None
+    login = Resource("login", proxy.name, proxy.hosts, files=[], secrets=[], command=[proxy.marathon_login])
+    return Step(login, step.host, Report(), is_healthy=True, reasons=["take the new password of Marathon"])
 
 
 def describe_step(run, resource, host):
@@ -84,8 +94,8 @@ def group_of(step):
     if resource.kind == "setup":
         return None
     if resource.kind != "service":
-        play = {"agent": "provision", "launcher": "launch"}[resource.kind]
-    elif resource.ensemble and not step.report["running"]:
+        play = {"agent": "provision", "launcher": "launch", "login": "login"}[resource.kind]
+    elif resource.ensemble and not step.report["running"] and not step.report["broken"]:
         play = "start"  # none is healthy without a quorum, so they start together
     elif resource.proxy and step.is_healthy:
         play = "reload"  # last, so that its new routes find healthy servers
@@ -97,9 +107,17 @@ def group_of(step):
 def checked_members(run, step):
     """Returns the other hosts on which a service must be healthy before this step stops it: the built-in gate."""
     is_skipped = f"--skip-gate={step.name}" in run.options_of(step.resource, step.host)
-    if step.resource.gate and step.stops_container and step.is_healthy and not is_skipped:
+    is_repair = step.report["broken"] or step.report["health"] == "unhealthy"
+    if step.resource.gate and step.stops_container and not is_repair and not is_skipped:
         return [host for host in step.resource.hosts if host != step.host]
     return []
+
+
+def lacks_quorum(run, step):
+    """Returns whether this member of an ensemble, and at least half of all, have a container that is not healthy."""
+    reports = {host: run.find_report(host, "service", step.name) for host in step.resource.hosts}
+    down = [host for host, report in reports.items() if report["image"] and report["health"] not in HEALTHY]
+    return step.resource.ensemble and step.host in down and len(down) > 1 and 2 * len(down) >= len(reports)
 
 
 def routes_by_proxy_host(run, service):
@@ -124,8 +142,11 @@ def plan_step(run, step):
 
     if is_service:
         arguments = ["--require-peers"] if resource.ensemble else []
+        arguments += ["--lacks-quorum"] if lacks_quorum(run, step) else []
         arguments += [f"--allow-data-change={volume}" for volume in step.report["abandons"]]  # the ledger has agreed
         arguments += run.options_of(resource, step.host)
+    elif resource.kind == "login":
+        arguments = resource.command
     else:
         arguments = run.command_of(resource, step.host) + [f"--restart={app}" for app in step.restarts]
     return {
@@ -137,6 +158,7 @@ def plan_step(run, step):
         "was_running": bool(step.report["running"]),
         "was_healthy": step.is_healthy,
         "is_proxy": resource.proxy,
+        "watch_seconds": int(resource.watch_seconds),
         "members": members,
         "peers": resource.selected_hosts,
         "drained": drained,

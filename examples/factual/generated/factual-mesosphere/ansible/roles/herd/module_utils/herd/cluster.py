@@ -41,6 +41,8 @@ class Resource:
     missing_builds: list = ()
     prefix: str = ""
     proxy: bool = False
+    marathon_login: str = ""
+    watch_seconds: str = "10"
     ensemble: bool = False
     gate: bool = False
     peer_checks: list = ()

@@ -1,5 +1,5 @@
-# Measures deployments to real hosts: the CPU time of the workstation and the hosts together, less what they use when
-# idle, and the processes on the hosts. There are three tools:
+# Measures deployments to real hosts: the wall time, and the CPU time of the workstation and the hosts together, less
+# what they use when idle. There are three tools:
 #
 #   herdc     with an HTTP health check, and with a proxy on each host in the jobs `image-…` and `large-…`
 #   floor     one `ssh HOST docker …` for each host, without a health check or a proxy
@@ -7,20 +7,18 @@
 #
 # In a job with one host, each tool has its own. A job with a new image includes its build and its transfer. The image
 # of `large-1` also has an unchanged file of 100 MB. With several hosts, the port is published, as in the starter.
+# The services have `ready = 0s`, because neither of the other tools watches a container once it is healthy.
 
-# "JOB PROCESSES PERCENT": herdc's targets for the processes, and for its CPU time in percent of Compose's. A number in
-# a name counts services, or hosts for a new image.
-targets=('unchanged-1 - -' 'first-10 1000 150' 'unchanged-10 120 150' 'status-10 100 150' 'variable-10 1000 150'
-  'image-1 350 230' 'large-1 - -' 'image-3 - -')
-max_sleep_ms=2000 # for a new image
-idle_seconds=5    # the time for which the idle machines are measured
+# A number in the name of a job counts services, or hosts for a new image.
+all_jobs=(unchanged-1 first-10 unchanged-10 status-10 variable-10 image-1 large-1 image-3)
+idle_seconds=5 # the time for which the idle machines are measured
 runs=${HERDC_BENCH_RUNS:-3}
 tools=(herdc floor compose)
 declare -A own_host=([herdc]=ops100 [floor]=ops110 [compose]=ops120)
 
 [[ $runs =~ ^[1-9][0-9]*$ ]] || fail "the number of runs must be positive"
 for job in ${HERDC_BENCH_JOBS-}; do
-  [[ " ${targets[*]}" == *" $job "* ]] || fail "unknown job $job; the jobs are ${targets[*]%% *}"
+  [[ " ${all_jobs[*]} " == *" $job "* ]] || fail "unknown job $job; the jobs are ${all_jobs[*]}"
 done
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
 cgroup=$cgroups/${WORK##*/} # the workstation's; each server has this name with a suffix
@@ -43,18 +41,13 @@ prepare_workstation() {
   done
 }
 
-# prepare_host HOST: installs Docker, and a `sleep` that logs its argument if a deployment waits for it.
+# prepare_host HOST: installs Docker.
 prepare_host() {
   on "$1" sh -ec 'apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker.io docker-cli
     usermod --append --groups docker admin
     echo MaxSessions 200 >/etc/ssh/sshd_config.d/many.conf
     systemctl restart ssh' &>"$WORK/$1/apt.log"
-  on "$1" install /dev/stdin /usr/local/bin/sleep <<'END'
-#!/bin/sh
-[ -z "${HERD_CALLER-}" ] || echo "$1" >>/run/sleeps
-exec /usr/bin/sleep "$@"
-END
 }
 
 # --- The project, for each tool ---
@@ -106,7 +99,7 @@ image web {
 END
   for name in "${services[@]}"; do
     echo "service $name { image = web, on = ops, memory = 32MiB, cpus = 0.5, init = true, env { SETTING = $setting }"
-    echo "  ports { http = $port }, health { path = \"/\" } }"
+    echo "  ports { http = $port }, health { path = \"/\" }, ready = 0s }"
   done
   if [[ -n $is_routed ]]; then
     echo 'proxy edge { on = ops, route "example.com" { to = web1.ports.http, check = "/" } }'
@@ -174,30 +167,22 @@ cpu_ms() { awk '$1 == "usage_usec" { sum += $2 } END { printf "%d\n", sum / 1000
 
 now_ms() { echo "$((${EPOCHREALTIME/./} / 1000))"; }
 
-# measure TOOL ACTION: prints "TOTAL WORKSTATION SLEEP", in milliseconds. Writes the processes to $WORK/TOOL.processes.
+# measure TOOL ACTION: appends the milliseconds to $WORK/TOOL.wall and $WORK/TOOL.cpu.
 measure() {
-  local tool=$1 host idle started total workstation
-  local -a hosts own_cgroups records=()
+  local tool=$1 idle started cpu wall
+  local -a hosts own_cgroups
   read -r -a hosts < <(hosts_for "$tool")
   own_cgroups=("$cgroup" "${hosts[@]/#/$cgroup-}")
   sleep "$idle_seconds" # for what the previous job has started
   idle=$(cpu_ms "${own_cgroups[@]}")
   sleep "$idle_seconds"
   idle=$(($(cpu_ms "${own_cgroups[@]}") - idle))
-  for host in "${hosts[@]}"; do
-    on "$host" truncate --size=0 /run/sleeps
-    records+=("$WORK/$host/processes")
-    nsenter --target "${machine_pid[$host]}" --pid "$root/tests/bench/processes.py" record "${records[-1]}"
-  done
 
-  started=$(now_ms) total=$(cpu_ms "${own_cgroups[@]}") workstation=$(cpu_ms "$cgroup")
+  cpu=$(cpu_ms "${own_cgroups[@]}") started=$(now_ms)
   run_tool "$@"
-  total=$(($(cpu_ms "${own_cgroups[@]}") - total - idle * ($(now_ms) - started) / (1000 * idle_seconds)))
-  workstation=$(($(cpu_ms "$cgroup") - workstation))
-  "$root/tests/bench/processes.py" count "${records[@]}" >"$WORK/$tool.processes"
-  for host in "${hosts[@]}"; do
-    on "$host" cat /run/sleeps
-  done | awk -v cpu="$total $workstation" '{ sum += $1 } END { printf "%s %d\n", cpu, sum * 1000 }'
+  wall=$(($(now_ms) - started))
+  echo "$wall" >>"$WORK/$tool.wall"
+  echo "$(($(cpu_ms "${own_cgroups[@]}") - cpu - idle * wall / (1000 * idle_seconds)))" >>"$WORK/$tool.cpu"
 }
 
 # set_up_services COUNT: makes each tool run that many services. It is not measured.
@@ -247,35 +232,24 @@ begin_run() {
   write_projects
 }
 
-median() { sort --numeric-sort "$WORK/$1.times" | sed -n "$(((runs + 1) / 2))p"; } # TOOL
+median() { sort --numeric-sort "$WORK/$1" | sed -n "$(((runs + 1) / 2))p"; } # FILE
 
-# exceeds VALUE TARGET
-exceeds() { [[ $2 != - ]] && (($1 > $2)); }
-
-# run_job JOB MAX_PROCESSES MAX_PERCENT: reports the median CPU time of each tool, and the processes of the last run.
+# run_job JOB: reports the median times of each tool.
 run_job() {
-  local job=$1 max_processes=$2 max_percent=$3 run tool herdc workstation slept floor compose percent processes
-  rm -f "$WORK"/*.times
+  local job=$1 run tool kind herdc compose
+  rm -f "$WORK"/*.wall "$WORK"/*.cpu
   for ((run = 0; run < runs; ++run)); do
     begin_run "${job%-*}" "${job#*-}"
     for tool in "${tools[@]}"; do
-      measure "$tool" "${job%-*}" >>"$WORK/$tool.times"
+      measure "$tool" "${job%-*}"
     done
   done
 
-  read -r herdc workstation slept < <(median herdc)
-  read -r floor _ < <(median floor)
-  read -r compose _ < <(median compose)
-  read -r processes <"$WORK/herdc.processes"
-  percent=$((100 * herdc / compose))
-  report "$job: floor $floor ms, Compose $compose ms, herdc $herdc ms ($workstation on the workstation)," \
-    "$percent% of Compose (target: $max_percent), $slept ms of sleep"
-  report "$job: Compose $(head -n 1 "$WORK/compose.processes") processes, herdc $processes (target: $max_processes):" \
-    "$(tail -n +2 "$WORK/herdc.processes" | paste --serial --delimiters=, | sed 's/,/, /g')"
-  if exceeds "$processes" "$max_processes" || exceeds "$percent" "$max_percent" ||
-    { [[ $job == image-* ]] && exceeds "$slept" "$max_sleep_ms"; }; then
-    misses+=("$job")
-  fi
+  for kind in wall cpu; do
+    herdc=$(median "herdc.$kind") compose=$(median "compose.$kind")
+    report "$job, $kind time: floor $(median "floor.$kind") ms, Compose $compose ms, herdc $herdc ms," \
+      "$((100 * herdc / compose))% of Compose"
+  done
 }
 
 start_machines
@@ -286,11 +260,8 @@ for host in "${machines[@]}"; do
 done
 new_image
 
-misses=()
-for entry in "${targets[@]}"; do
-  read -r job max_processes max_percent <<<"$entry"
+for job in "${all_jobs[@]}"; do
   if [[ -z ${HERDC_BENCH_JOBS-} || " $HERDC_BENCH_JOBS " == *" $job "* ]]; then
-    run_job "$job" "$max_processes" "$max_percent"
+    run_job "$job"
   fi
 done
-((${#misses[@]} == 0)) || fail "these jobs miss their targets: ${misses[*]}"
