@@ -50,7 +50,7 @@ def on_page_markdown(markdown, page, **_):
 
     def fence(match):
         indent, language, tags = match.groups()
-        title = " ".join(TITLES.get(tag, tag) for tag in tags.split())
+        title = "" if "recorded" in tags.split() else " ".join(TITLES.get(tag, tag) for tag in tags.split())
         return f"{indent}```{LEXERS.get(language, language)}" + (f' title="{title}"' if title else "")
 
     def unescape_code(row):

@@ -56,6 +56,7 @@ nav:
       - Configure:
           - how-to/images.md
           - how-to/dockerfile.md
+          - how-to/lock.md
           - how-to/registry.md
           - how-to/arm64.md
           - how-to/config.md
@@ -90,6 +91,7 @@ nav:
           - how-to/updates.md
       - Operate:
           - how-to/operations.md
+          - how-to/rollback.md
           - how-to/move-data.md
           - how-to/dead-server.md
           - how-to/alerts.md

@@ -350,7 +350,7 @@ void check_batched_state(const Model& model, DiagnosticSink& sink) {
     if (topology::ensemble_of(model, *service)) {
       report("it is an ensemble");
     } else if (model::is_gated(service)) {
-      report("it has a rolling-update gate");
+      report("it has an `upgrade.gate`");
     } else if (replication.mode != unknown && replication.mode != stateless && replication.mode != shared) {
       report("it is not stateless").with_note(replication.span, "its `replication` is set here");
     } else if (replication.mode == unknown && writes) {

@@ -60,7 +60,8 @@ void check_previous_action(const Model& model, VolumeView volume, const model::R
     report("it is a single file, or has a driver or options",
            "put the data in place, and write `data = \"leave\"`");
   } else if (has_members) {
-    report("its service is an ensemble or has a gate", "remove `previous`, and replace one member at a time");
+    report("its service is an ensemble or has an `upgrade.gate`",
+           "remove `previous`, and replace one member at a time");
   } else if (relocation.action == restore && !has_restorer) {
     report("no job restores it", "declare a backup of it, or a job with `restores`");
   } else if (relocation.action == restore && relocation.to.size() > 1) {

@@ -562,7 +562,7 @@ void add_data_changes(CLI::App& app, Options& options) {
       app, "--restore", "VOLUME", options.restored_volumes,
       "Fill these volumes from their latest backups, and continue without their old hosts if those are down");
   add_names(app, "--allow-data-change", "VOLUME", options.changeable_volumes,
-            "Let the users of these volumes continue with other data, or with none");
+            "Deploy even if containers lose the data of these volumes");
 }
 
 std::span<const Command> all_commands() {

@@ -169,9 +169,9 @@ void add_change(CLI::App& app, Options& options) {
   app.add_flag("-v,--verbose", options.verbose, "Show the logs of the builds and the scripts");
   add_format(app, options, "Output format; json prints one event per line");
   add_names(app, "--init-volume", "[HOST:]VOLUME", remote.empty_volumes,
-            "Accept that these volumes have lost their data on these hosts; deletes nothing");
+            "Start with an empty volume after its data was lost; deletes nothing");
   add_names(app, "--skip-gate", "SERVICE", remote.skipped_gates,
-            "Bypass the rolling-update gates of these services");
+            "Update these services even if other members are down; this can break a quorum");
   add_names(app, "--skip-route-check", "PROXY", remote.skipped_route_checks,
             "Continue although routes of these proxies have no working server");
   group_options(app, "Overrides", {"--break-lock", "--init-volume", "--skip-gate", "--skip-route-check"});
@@ -240,9 +240,9 @@ void add_deploy(CLI::App& app, Options& options) {
   add_names(app, "--discard-changes", "CONTAINER", remote.discarded_containers,
             "Adopt these containers even if they have changed files outside their mounts")
       ->needs(adopt);
-  add_names(
-      app, "--take-over", "HOST", remote.take_over,
-      "Claim hosts that have no ownership record of this deployment, as after a rename; restarts nothing");
+  add_names(app, "--take-over", "HOST", remote.take_over,
+            "Accept hosts that do not know this deployment by its present name, as after a rename; restarts "
+            "nothing");
   add_names(app, "--accept-new-host", "HOST[=FINGERPRINT]", remote.new_hosts,
             "Trust the SSH host key of a newly installed host, if you confirm it or it has this fingerprint")
       ->excludes("--dry-run");

@@ -292,7 +292,7 @@ std::string action_label(const ResourceChange& planned) {
   }
   const bool is_gated =
       planned.gated && (planned.action == Action::replace || planned.action == Action::restart);
-  return fmt::format("{}{}", to_text(planned.action), is_gated ? " (gated)" : "");
+  return fmt::format("{}{}", to_text(planned.action), is_gated ? " (rolling)" : "");
 }
 
 std::string parenthesized(const std::string& location) {

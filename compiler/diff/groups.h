@@ -32,11 +32,11 @@ struct ChangeGroup {
 /// resources. The result points into `resource_changes`.
 std::vector<ChangeGroup> group_changes(const std::vector<ResourceChange>& resource_changes);
 
-/// Returns the action as shown in the first column, such as "replace (gated)".
+/// Returns the action as shown in the first column, such as "replace (rolling)".
 std::string action_label(const ResourceChange& planned);
 /// Returns "  (cluster.herd:12)", or "" for an empty `location`.
 std::string parenthesized(const std::string& location);
-/// Returns the line that introduces a group: "replace (gated)  service db on ops1 and ops2".
+/// Returns the line that introduces a group: "replace (rolling)  service db on ops1 and ops2".
 std::string format_heading(const ChangeGroup& group);
 /// Returns indented lines for the downtime and the manual steps of a resource change.
 std::string consequences(const ResourceChange& planned);

@@ -344,7 +344,7 @@ Settings recorded_settings_of(const pipeline::Compilation& compilation) {
   }
   for (const auto& [image, by_platform] : compilation.lock.verdicts) {
     for (const auto& [platform, inspection] : by_platform) {
-      add(fmt::format("herd.lock: verdict on {} for {}", image, platform), inspection.verdict);
+      add(fmt::format("herd.lock: origin of {} for {}", image, platform), inspection.verdict);
     }
   }
   return settings;

@@ -210,9 +210,9 @@ std::vector<Fact> facts_of(const Ancestry& image) {
   facts.push_back({"digest", image.digest.empty() ? "not pinned" : image.digest});
   for (const auto& [platform, verdict] : image.verdicts) {
     facts.push_back(
-        {platform == dockerfile::default_platform ? "verdict" : "verdict for " + platform, verdict});
+        {platform == dockerfile::default_platform ? "origin" : "origin for " + platform, verdict});
   }
-  if (image.verdicts.empty()) facts.push_back({"verdict", "not recorded"});
+  if (image.verdicts.empty()) facts.push_back({"origin", "not recorded"});
   if (image.trusted) facts.push_back({"publisher", "trusted"});
   for (const auto& source : image.sources) facts.push_back({"source", source});
   if (image.sources.empty() && !image.trusted) facts.push_back({"source", "not declared"});

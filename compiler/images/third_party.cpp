@@ -175,7 +175,7 @@ class ProvenanceCheck {
       locate(report_missing_pin(fmt::format("image `{}`", name_), image_.span, is_standard(), sink_))
           .with_label(image_.digest.empty()
                           ? "herd.lock has no digest for it"
-                          : "herd.lock has no verdict on its history for " + image_.platform);
+                          : "herd.lock does not say how it was built for " + image_.platform);
     }
     if (image_.name.tag == "latest" && image_.name.digest.empty()) {
       locate(sink_.report(catalog::latest_tag, image_.span, image_.name.repository))

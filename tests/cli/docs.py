@@ -11,6 +11,8 @@ The tags after a code fence select what happens:
     console              Each `$ ` line is run and must print the lines below it. With `fails`, it must exit with 1.
     sh host              Needs Docker. Scripts and options must exist; tests/integration/commands/tutorial.sh runs the
                          tutorial's.
+    console recorded NAME
+                         The output of real hosts, which tests/scenarios/deploy-guides.sh rewrites.
     sh quickstart        Run on a new server by tests/scenarios/cases/deploy-quickstart.sh.
     sh repository        Builds herdc. The scripts must exist; tests/fresh.sh runs the README's.
 
@@ -59,6 +61,9 @@ class Examples(Case):
             return item[0]
         body = textwrap.dedent(item["body"]) if item["indent"] else item["body"]
         match item["tags"].split():
+            case ["console", "recorded", name]:
+                self.assertRegex((ROOT / "tests/scenarios/deploy-guides.sh").read_text(), rf"(?m)^record {name} ")
+                self.assertRegex(body, r"^\$ ")
             case ["console", *tags]:
                 commands = re.findall(r"^\$ (.*)$", body, re.MULTILINE)
                 output = "".join(f"$ {command}\n{self.shell(command, int('fails' in tags))}" for command in commands)

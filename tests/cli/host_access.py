@@ -81,6 +81,12 @@ class Blockers(Output):
                                "ufw route allow from 10.0.0.2 to any port 5432 proto tcp"])
         self.assertIn("ufw allow from 10.0.0.2", self.run_command("status", code=1).err)
 
+    def test_a_service_that_is_just_starting_is_not_blocked(self):
+        answer = f"if [ -e {self.state}/tried ]; then printf '10.0.0.1:%s\\n' 9000 9001 9002 15432; fi"
+        self.answer_on_client("connect", shell=f"{answer}; touch {self.state}/tried")
+        self.answer_on_client("update", status=1)
+        self.assertNotIn("firewall", self.deploy(code=1).err)
+
     def test_only_a_blocked_port_is_reported(self):
         self.answer_on_client("update", status=1)
         for answer in {"shell": "printf '10.0.0.1:%s\\n' 9000 15432"}, {"status": 255}:

@@ -130,7 +130,7 @@ shop
     def test_pictures(self):
         self.lineage("-o", "lineage.svg")
         drawn = " ".join(text.text for text in xml.parse(self.directory / "lineage.svg").findall(".//{*}text"))
-        for words in ("debian:bookworm-20260824-slim", "verdict: other-builder",
+        for words in ("debian:bookworm-20260824-slim", "origin: other-builder",
                       "allow HERD6027: the *vendor* has <no> packages", "app ci"):
             self.assertIn(words, drawn)
         self.assertEqual(self.lineage("--format=dot").count(" -> "), 5)

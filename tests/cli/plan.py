@@ -213,7 +213,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         result = self.herdc("plan", "--format=markdown")
         self.assert_code(result, 0)
         shown, _, folded = result.out.partition("<details>")
-        self.assertIn("```text\nreplace (gated)  service zookeeper on ops1, ops2 and ops3\n", shown)
+        self.assertIn("```text\nreplace (rolling)  service zookeeper on ops1, ops2 and ops3\n", shown)
         self.assertIn("memory: 1g -> 1536m", shown)
         self.assertNotIn("host setup unchanged", shown)
         self.assertIn(self.herdc("plan", "--verbose").out.partition("\n\n")[2], folded)

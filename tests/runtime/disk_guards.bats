@@ -68,7 +68,7 @@ END
   web
   mount_disk
   web --dry-run
-  assert_log replace "disk of $disk/data: unguarded -> guarded"
+  assert_log replace "disk of $disk/data: optional -> required for a start"
   web
   [[ -n $(guards) ]]
   web --print

@@ -53,8 +53,8 @@ check_conflict() { # PREPARATION CLAIMABLE CONFLICT
     owner old ops1 old::ID web; owner shop ops1 shop::ID db | no | web on this host belongs to cluster old
 
     # Without a record:
-    released shop db                  | yes | without an ownership record (services: db)
-    labelled web.prev blog web        | yes | cluster blog was deployed to this host without an ownership record
+    released shop db                  | yes | without being registered there (services: db)
+    labelled web.prev blog web        | yes | cluster blog was deployed to this host without being registered there
     labelled stranger shop web        | no  | no: none
     docker fake image x label.org.herdc.{cluster=shop,service=web,digest=d}; docker create --name=web x | no | no: none
 END

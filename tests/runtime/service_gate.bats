@@ -56,7 +56,7 @@ END
   each_row check_gate <<END
     deployed | web:1 | docker stop web  |         | 0 | data       | $old | web: restart
     deployed | web:2 | gate_says take 3 |         | 3 | data take  | $old | update postponed: ops2 is down
-    deployed | web:2 | gate_says take 3 | --skip-gate=web | 0 | data works | $new | bypassing the rolling-update gate
+    deployed | web:2 | gate_says take 3 | --skip-gate=web | 0 | data works | $new | not waiting for the other members
     deployed | web:2 | on_docker --nth=1 'stop *' 'signal_script HUP' | | 1 | data take back | $old | interrupted
 END
 }
@@ -66,7 +66,7 @@ END
   gate_says works 3
   web --gate-wait=7
   assert_status 3
-  assert_output 'replace (gated)' 'still holding the rolling-update lock: ops2 is down'
+  assert_output 'replace (rolling)' 'still holding the rolling-update lock: ops2 is down'
   assert_called 'docker run *--network=host --env=HERD_IS_LEADER=true * take web ops1 * 7 ops1@10.0.0.1:2181,ops2@*'
   assert_file "$HERD_ROOT/var/lib/herd/roll/web" waits
 

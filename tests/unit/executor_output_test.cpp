@@ -93,7 +93,7 @@ TEST_CASE("each call of a deployment has a wait with a description") {
   }
   for (const auto* expected :
        {"h1: updating web", "h3: removing web", "h3: starting the new container of api",
-        "h2: waiting for the scheduler new", "h2: checking the member of zk for the rolling-update gate",
+        "h2: waiting for the scheduler new", "h2: checking whether its member of zk is healthy",
         "h2: taking the lock, and examining the host and its services"}) {
     CAPTURE(expected);
     CHECK(all.contains(expected));

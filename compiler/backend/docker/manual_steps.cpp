@@ -104,7 +104,7 @@ void add_gate_bypass(const backend::Transition& transition, model::ServiceView s
   for (const auto port : declared_port_numbers(service)) {
     if (!old_ports.contains(port) && gate_connects_to(after, service, port)) {
       planned.manual_steps.push_back(
-          fmt::format("`herdc deploy --only {0} --skip-gate {0}`: the gate connects to "
+          fmt::format("`herdc deploy --only {0} --skip-gate {0}`: its `upgrade.gate` connects to "
                       "port {1}, on which a member listens only after it is replaced",
                       planned.name, port));
     }

@@ -187,7 +187,7 @@ void add_program(artifact::Lines& lines, std::string_view name, const std::vecto
 
 void add_gate(artifact::Lines& lines, const Gate& gate) {
   lines.add("", gate.span)
-      .add("# Rolling-update gate, which must pass before a running container is replaced.", gate.span);
+      .add("# The program that must approve each replacement of a running container.", gate.span);
   lines.add("gate_image=" + literal(gate.image), gate.image_span);
   add_builds(lines, "gate", gate.builds, gate.image_span);
   add_program(lines, "gate", gate.words, gate.span);

@@ -138,8 +138,7 @@ std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
 }
 
 std::string list_unrecoverable(const std::vector<checks::Unrecoverable>& items) {
-  std::string text =
-      items.empty() ? "" : "\nGit, the key of the secrets and the backups would not bring these back:\n";
+  std::string text = items.empty() ? "" : "\nLost for good if all hosts fail:\n";
   for (const auto& [kind, name, reason] : items) {
     text += printable(fmt::format("  {} {}: {}", kind, name, reason)) + "\n";
   }

@@ -45,10 +45,8 @@ std::string ufw_rule(const std::string& address, const Deployment::Port& port) {
                      address, port.forwarded_to.value_or(port.number));
 }
 
-}  // namespace
-
-void report_blocked_ports(const Hosts& hosts, const EventSink& emit) {
-  const auto listeners = listeners_of(hosts);
+/// Returns the listeners that accept connections on their own host, with the clients that cannot reach them.
+std::vector<Listener> find_blocked(std::vector<Listener> listeners, const Hosts& hosts) {
   Names involved;
   std::map<std::string, Names> endpoints;  // by the host that tries them
   for (const auto& listener : listeners) {
@@ -60,20 +58,30 @@ void report_blocked_ports(const Hosts& hosts, const EventSink& emit) {
   const auto answers = on_each(
       hosts, involved, [&](const HostClient& host) { return host.connect(endpoints.at(host.name())); });
 
-  for (const auto& listener : listeners) {
-    if (!answers.at(listener.host).names.contains(listener.endpoint)) continue;  // the service is down
-    Words blocked, rules;
-    for (const auto& client : listener.clients) {
+  for (auto& listener : listeners) {
+    const bool is_down = !answers.at(listener.host).names.contains(listener.endpoint);
+    std::erase_if(listener.clients, [&](const auto& client) {
       const auto& answer = answers.at(client);
-      if (!answer.ok() || answer.names.contains(listener.endpoint)) continue;
-      blocked.push_back(client);
+      return is_down || !answer.ok() || answer.names.contains(listener.endpoint);
+    });
+  }
+  std::erase_if(listeners, [](const Listener& listener) { return listener.clients.empty(); });
+  return listeners;
+}
+
+}  // namespace
+
+void report_blocked_ports(const Hosts& hosts, const EventSink& emit) {
+  // A service that is just starting, as after a rollback, can refuse one host and accept the next.
+  const auto suspects = find_blocked(listeners_of(hosts), hosts);
+  for (const auto& listener : find_blocked(suspects, hosts)) {
+    Words rules;
+    for (const auto& client : listener.clients)
       rules.push_back(ufw_rule(hosts[client].address, listener.port));
-    }
-    if (blocked.empty()) continue;
     const auto message = fmt::format(
         "a firewall keeps {} from port {} of {}, which accepts connections on this host. Its clients fail "
         "until the firewalls of this host and of its provider allow that; with ufw, run:",
-        list_hosts(blocked), listener.port.number, listener.service);
+        list_hosts(listener.clients), listener.port.number, listener.service);
     emit(Event::error(message, rules).on(listener.host));
   }
 }

@@ -75,8 +75,8 @@ Words ClusterLock::release(const std::function<HostClient::Records(const std::st
   Words notes;
   for (const auto& [host, answer] : answers) {
     if (answer.ok()) continue;
-    notes.push_back(
-        host + ": the lock was not released, or the deployment record was not stored: " + answer.reason());
+    notes.push_back(host + ": the lock was not released, or the result of the deployment was not stored: " +
+                    answer.reason());
   }
   return notes;
 }

@@ -142,7 +142,8 @@ void KnownHosts::identify(Names others) {
       continue;
     }
     const auto warning = fmt::format(
-        "warning: continuing without the lock and the deployment record of {}: {}", host, answer.reason());
+        "warning: continuing without {}, which was not locked and may know of a later deployment: {}", host,
+        answer.reason());
     emit_(Event::finding(warning).on(host));
   }
 }

@@ -62,7 +62,7 @@ bool RecordStore::read(const std::string& first_host) {
   }
   if (!outdated.empty()) {
     emit_(Event::error(artifact::advice(
-        "the deployment record is from an earlier herdc, and does not say where the data is\n"
+        "the record of the last deployment is from an earlier herdc, and does not say where the data is\n"
         "Make sure that the source has moved no data since the last deployment, and pass `--take-over {}` to "
         "replace the record.",
         fmt::join(outdated, ","))));

@@ -103,11 +103,11 @@ Result<Record> parse_record(std::string_view text) {
   Record record;
   if (text.empty()) return record;
   const auto first_line = text.substr(0, text.find('\n')), body = text.substr(text.find('\n') + 1);
-  if (!first_line.ends_with(sha256(body))) return Failure{"the deployment record is damaged"};
+  if (!first_line.ends_with(sha256(body))) return Failure{"the record of the last deployment is damaged"};
   std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
   for (const auto& line : split(body, "\n")) {
     if (line.empty() || parse_record_line(line, record)) continue;
-    return Failure{"the deployment record has an invalid line"};
+    return Failure{"the record of the last deployment has an invalid line"};
   }
   return record;
 }

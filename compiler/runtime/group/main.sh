@@ -26,8 +26,8 @@ Usage: $script_name [--dry-run | --status] [OPTION...]
 Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
 each script. If a job fails, the remaining services are skipped.
 
-If a service sets upgrade.gate, that program, the rolling-update gate, must approve each replacement of its
-container. It keeps too many members of an ensemble from stopping at once.
+If a service sets upgrade.gate, that program must approve each replacement of its container. It keeps
+too many members of an ensemble from stopping at once.
 
 Options:
   --dry-run       Show what would be done
@@ -37,7 +37,7 @@ Options:
   --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --skip-gate=SERVICE
-                  Bypass the gate of that service, for example when the other members are permanently lost
+                  Do without that approval, for example when the other members are permanently lost
   --watch=UNIT    For systemd: keep running, and start each container as soon as its disk is mounted
   --shutdown      For systemd: if the host is shutting down, stop the containers in reverse start order
   --help          Show this help and exit

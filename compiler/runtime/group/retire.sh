@@ -17,7 +17,7 @@ Options:
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
   --skip-gate=SERVICE
-                 Remove a member of that ensemble although its rolling-update gate objects
+                 Remove a member of that ensemble even if the others need it for their quorum
   --help         Show this help and exit
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.

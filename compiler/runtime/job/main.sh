@@ -26,7 +26,7 @@ Options:
   --checks        With --status --json, run the checks too
   --pull          Only fetch the job's image
   --init-volume=[HOST:]VOLUME
-                  Accept that VOLUME has lost its data on this host; deletes nothing
+                  Start with an empty VOLUME after its data was lost on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change

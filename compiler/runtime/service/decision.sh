@@ -89,7 +89,7 @@ find_definition_changes() {
   without_updatable_flags "$desired_description"
   compare_descriptions "$present" "$REPLY"
   if find_guard_to_add "$id"; then
-    add_change "disk of $REPLY: unguarded -> guarded"
+    add_change "disk of $REPLY: optional -> required for a start"
   fi
   has_identity "$id" || find_network_drift "$id"
   find_limit_changes "$id"
@@ -147,7 +147,7 @@ require_safe_start() {
 log_decision() {
   local text=${action/adopt/replace}
   if [[ $text == replace || $text == restart ]] && is_gated "${id_of[$service]}"; then
-    text+=' (gated)'
+    text+=' (rolling)'
   fi
   log_action "$text"
 }

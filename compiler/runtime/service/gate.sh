@@ -116,7 +116,7 @@ ask_gate() {
   local status=0
   local -a network
   gate_network_flags network
-  show_activity "waiting for the rolling-update gate of $service"
+  show_activity "checking the other members of $service"
   run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
   end_activity
   return "$status"
@@ -149,7 +149,7 @@ may_join() {
   reason=$(ask_gate join "$roll_digest" 0) || status=$?
   ((status != 0)) || return 0
 
-  reason=${reason:-the gate exited with status $status}
+  reason=${reason:-${gate[0]} exited with status $status}
   log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
   report_waiting "$reason"
   return "$waiting"
@@ -160,7 +160,7 @@ enter_gate() {
   local id=$1
   is_in_service "$id" && { has_gate || [[ -n ${options[require_peers]} ]]; } || return 0
   if is_gate_skipped "$service"; then
-    log "bypassing the rolling-update gate (--skip-gate)"
+    log "not waiting for the other members (--skip-gate)"
     return 0
   fi
 
@@ -255,7 +255,7 @@ may_leave() {
   reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
   ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
-  reason=${reason:-the gate exited with status $status}
+  reason=${reason:-${gate[0]} exited with status $status}
   log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
@@ -265,7 +265,7 @@ may_leave() {
 break_rolling_lock() {
   local reason
   if ! has_gate; then
-    log "the service has no rolling-update gate, so there is no lock"
+    log "the service has no upgrade.gate, so there is no lock"
     return 0
   fi
   reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"

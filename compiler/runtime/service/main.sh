@@ -12,8 +12,8 @@ Usage: $script_name [--dry-run | --status | --print | --pull | --stop | --leave 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
 
-If the service sets upgrade.gate, that program, the rolling-update gate, must approve each replacement of the
-container. It keeps too many members of an ensemble from stopping at once.
+If the service sets upgrade.gate, that program must approve each replacement of the container. It keeps
+too many members of an ensemble from stopping at once.
 
 Options:
   --dry-run       Show what would be done
@@ -27,7 +27,7 @@ Options:
   --start         Start it again after --stop
   --skip-test     When the data moves, do not test the service before clients can reach it
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
-  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --wait SECONDS  Timeout for the health check and for that approval (default: 60)
   --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
   --discard-changes=CONTAINER
                   Adopt that container even if it has changed files outside its mounts
@@ -35,10 +35,10 @@ Options:
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
   --skip-gate=$service
-                  Bypass the rolling-update gate, for example when the other members are permanently lost
+                  Do without that approval, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume=[HOST:]VOLUME
-                  Accept that VOLUME has lost its data on this host; deletes nothing
+                  Start with an empty VOLUME after its data was lost on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
@@ -52,7 +52,7 @@ Environment:
   HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
 
 Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
-for the rolling-update gate.
+for their approval.
 END
 }
 

@@ -28,7 +28,7 @@ check_guards() {
   local path message
   find_unguarded_path "$1" || return 0
   path=$REPLY
-  message="$service would start even if the disk of $path were missing; deploy it again to add a guard"
+  message="$service would start even if the disk of $path were missing; deploy it again to prevent that"
   report_forecast "$service" guard "$path" "$message"
 }
 

@@ -151,7 +151,7 @@ std::string Selection::reason_to_omit(DeclId id, model::JobView job) const {
   if (app && !app.image()) return "it has no image";
   if (app ? *app.instances() == 0 : !job && model.hosts_of(id).empty()) return "it has no instances";
   if (job && model::mode_of(job) != model::JobMode::once) return "it is a scheduled or manual job";
-  if (!job.guards().empty()) return "it guards the data on the hosts";
+  if (!job.guards().empty()) return "it checks the data on the hosts";
   return "";
 }
 

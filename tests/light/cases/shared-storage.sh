@@ -28,7 +28,7 @@ on ops110 docker exec mailer touch /spool/letter
 log "a second host serves the same files"
 change cluster.herd '"ops100"' '["ops100", "ops110"]'
 deploy
-assert_output 'disk of /mnt/share: unguarded -> guarded'
+assert_output 'disk of /mnt/share: optional -> required for a start'
 refute_output 'would start even if'
 upload ops110 second
 assert_equal "the downloads" "first second" "$(download ops110 first) $(download ops100 second)"

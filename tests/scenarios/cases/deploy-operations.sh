@@ -112,7 +112,7 @@ assert_no_failed_request
 
 log "a rollback from a broken working tree"
 echo 'service {' >>"$source/cluster.herd"
-guide 'herdc rollback --yes'
+expect 0 workstation herdc rollback --yes
 assert_equal "the versions after the rollback" "v1 v1 v1 v1" "$(versions)"
 assert_equal "the working tree" " M cluster.herd" "$(on workstation git status --short)"
 on workstation git checkout --quiet cluster.herd

@@ -19,9 +19,9 @@ const std::map<std::string_view, std::string_view> operation_activities = {
     {"take_over", "recording the new owner"},
     {"lock", "taking the deployment lock, after any step that is still running"},
     {"renew_lock", "renewing the deployment lock"},
-    {"unlock", "storing the deployment record, and releasing the lock"},
+    {"unlock", "storing what was deployed, and releasing the lock"},
 
-    {"record", "reading the deployment record"},
+    {"record", "reading what was last deployed"},
     {"revision", "reading the deployed commits"},
     {"store_revision", "storing the deployed commits"},
     {"read_log", "reading the history"},
@@ -55,7 +55,7 @@ const std::map<std::string_view, std::string_view> operation_activities = {
 
     {"update", "updating {2}"},
     {"revert", "rolling back {2}"},
-    {"member", "checking the member of {2} for the rolling-update gate"},
+    {"member", "checking whether its member of {2} is healthy"},
     {"stop", "stopping {3}"},
     {"withdraw", "stopping {1}"},
     {"remove", "removing {3}"},

@@ -198,8 +198,8 @@ class MoveFinder {
 
   void refuse_unconfirmed(const Departure& departure) {
     refuse(
-        fmt::format("{0} reports that it has volume {1}, but the deployment record on the other hosts does "
-                    "not show that\n"
+        fmt::format("{0} reports that it has volume {1}, but the other hosts do not know of its "
+                    "deployment there\n"
                     "That is expected if {2} was deployed with --limit, or while they were down. If the data "
                     "is really there, "
                     "name it in a `previous` block of the volume.\n"
@@ -422,12 +422,12 @@ class MoveFinder {
   /// the other environments can tell them apart: a clone may be shallow, and environments may share a host.
   void refuse_unverifiable_move(const std::string& volume, const model::DataLocation& old) {
     auto problem = fmt::format(
-        "volume {} may have had data in {}, where none was found, and no deployment record shows whether it "
+        "volume {} may have had data in {}, where none was found, and no host remembers whether it "
         "had\n",
         volume, old.text());
     if (!is_declared_host(old.host)) {
       problem = fmt::format(
-          "volume {0} may have data in {1}: {2} is not a host of the cluster, and no deployment record shows "
+          "volume {0} may have data in {1}: {2} is not a host of the cluster, and no host remembers "
           "whether it was one\n"
           "If {2} has the data, list it in `hosts` and `retired` until the data has moved.\n",
           volume, old.text(), old.host);
@@ -564,10 +564,10 @@ class MoveFinder {
     }
     for (const auto* service : move.services) {
       if (service->is_gated || service->is_ensemble) {
-        refuse(
-            fmt::format("the data of {} cannot move, because it is an ensemble or has a gate; replace one "
-                        "member at a time, and the others give it their data",
-                        service->name));
+        refuse(fmt::format(
+            "the data of {} cannot move, because it is an ensemble or has an `upgrade.gate`; replace one "
+            "member at a time, and the others give it their data",
+            service->name));
       } else if (!scope_.includes(service->name)) {
         refuse(fmt::format("{} mounts volume {} too; deploy it as well", service->name, name));
       }

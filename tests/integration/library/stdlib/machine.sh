@@ -74,7 +74,7 @@ for line in maxClientCnxns=17 tickTime=1000; do
 done
 sed -i 's/maxClientCnxns=17/maxClientCnxns=18/' "$WORK/tree/core/zookeeper.sh"
 run_service zookeeper
-assert_output 'replace (gated)'
+assert_output 'replace (rolling)'
 grep -qx maxClientCnxns=18 <<<"$(ask 2181 conf)" || fail "the changed setting is not in effect"
 ! "$docker" exec --env JAVA_TOOL_OPTIONS=-Dzookeeper.maxClientCnxns=5 zookeeper zookeeper-start 2>"$WORK/refused" ||
   fail "an ineffective JVM option is accepted"

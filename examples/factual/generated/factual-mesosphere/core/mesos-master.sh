@@ -72,7 +72,7 @@ declare -A missing_pins=(
   [mesos-master]='package aventer-mesos'
 )
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll

@@ -297,8 +297,8 @@ Usage: $script_name [--dry-run | --status] [OPTION...]
 Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
 each script. If a job fails, the remaining services are skipped.
 
-If a service sets upgrade.gate, that program, the rolling-update gate, must approve each replacement of its
-container. It keeps too many members of an ensemble from stopping at once.
+If a service sets upgrade.gate, that program must approve each replacement of its container. It keeps
+too many members of an ensemble from stopping at once.
 
 Options:
   --dry-run       Show what would be done
@@ -308,7 +308,7 @@ Options:
   --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --skip-gate=SERVICE
-                  Bypass the gate of that service, for example when the other members are permanently lost
+                  Do without that approval, for example when the other members are permanently lost
   --watch=UNIT    For systemd: keep running, and start each container as soon as its disk is mounted
   --shutdown      For systemd: if the host is shutting down, stop the containers in reverse start order
   --help          Show this help and exit
@@ -504,7 +504,7 @@ Options:
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
   --skip-gate=SERVICE
-                 Remove a member of that ensemble although its rolling-update gate objects
+                 Remove a member of that ensemble even if the others need it for their quorum
   --help         Show this help and exit
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.

@@ -1084,7 +1084,7 @@ compare_unrecorded() {
   done
 
   for other in "${!is_conflicting[@]}"; do
-    other_owners[$other]="cluster $other was deployed to this host without an ownership record"
+    other_owners[$other]="cluster $other was deployed to this host without being registered there"
     other_owners[$other]+=" (services:${services_of[$other]:- none})"
     claimable=yes
   done

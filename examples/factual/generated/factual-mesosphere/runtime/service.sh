@@ -4543,7 +4543,7 @@ ask_gate() {
   local status=0
   local -a network
   gate_network_flags network
-  show_activity "waiting for the rolling-update gate of $service"
+  show_activity "checking the other members of $service"
   run_gate "$1" "$service" "$2" "$3" "${network[@]}" "${@:4}" || status=$?
   end_activity
   return "$status"
@@ -4576,7 +4576,7 @@ may_join() {
   reason=$(ask_gate join "$roll_digest" 0) || status=$?
   ((status != 0)) || return 0
 
-  reason=${reason:-the gate exited with status $status}
+  reason=${reason:-${gate[0]} exited with status $status}
   log_error "not started: $reason; use $(quoted "--skip-gate=$service") to start it anyway"
   report_waiting "$reason"
   return "$waiting"
@@ -4587,7 +4587,7 @@ enter_gate() {
   local id=$1
   is_in_service "$id" && { has_gate || [[ -n ${options[require_peers]} ]]; } || return 0
   if is_gate_skipped "$service"; then
-    log "bypassing the rolling-update gate (--skip-gate)"
+    log "not waiting for the other members (--skip-gate)"
     return 0
   fi
 
@@ -4682,7 +4682,7 @@ may_leave() {
   reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
   ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
-  reason=${reason:-the gate exited with status $status}
+  reason=${reason:-${gate[0]} exited with status $status}
   log_error "$container_name was not removed: $reason; use $(quoted "--skip-gate=$name") to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
@@ -4692,7 +4692,7 @@ may_leave() {
 break_rolling_lock() {
   local reason
   if ! has_gate; then
-    log "the service has no rolling-update gate, so there is no lock"
+    log "the service has no upgrade.gate, so there is no lock"
     return 0
   fi
   reason=$(ask_gate break - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
@@ -4895,7 +4895,7 @@ check_guards() {
   local path message
   find_unguarded_path "$1" || return 0
   path=$REPLY
-  message="$service would start even if the disk of $path were missing; deploy it again to add a guard"
+  message="$service would start even if the disk of $path were missing; deploy it again to prevent that"
   report_forecast "$service" guard "$path" "$message"
 }
 
@@ -5029,7 +5029,7 @@ find_definition_changes() {
   without_updatable_flags "$desired_description"
   compare_descriptions "$present" "$REPLY"
   if find_guard_to_add "$id"; then
-    add_change "disk of $REPLY: unguarded -> guarded"
+    add_change "disk of $REPLY: optional -> required for a start"
   fi
   has_identity "$id" || find_network_drift "$id"
   find_limit_changes "$id"
@@ -5087,7 +5087,7 @@ require_safe_start() {
 log_decision() {
   local text=${action/adopt/replace}
   if [[ $text == replace || $text == restart ]] && is_gated "${id_of[$service]}"; then
-    text+=' (gated)'
+    text+=' (rolling)'
   fi
   log_action "$text"
 }
@@ -6881,8 +6881,8 @@ Usage: $script_name [--dry-run | --status | --print | --pull | --stop | --leave 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
 
-If the service sets upgrade.gate, that program, the rolling-update gate, must approve each replacement of the
-container. It keeps too many members of an ensemble from stopping at once.
+If the service sets upgrade.gate, that program must approve each replacement of the container. It keeps
+too many members of an ensemble from stopping at once.
 
 Options:
   --dry-run       Show what would be done
@@ -6896,7 +6896,7 @@ Options:
   --start         Start it again after --stop
   --skip-test     When the data moves, do not test the service before clients can reach it
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
-  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --wait SECONDS  Timeout for the health check and for that approval (default: 60)
   --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
   --discard-changes=CONTAINER
                   Adopt that container even if it has changed files outside its mounts
@@ -6904,10 +6904,10 @@ Options:
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
   --skip-gate=$service
-                  Bypass the rolling-update gate, for example when the other members are permanently lost
+                  Do without that approval, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume=[HOST:]VOLUME
-                  Accept that VOLUME has lost its data on this host; deletes nothing
+                  Start with an empty VOLUME after its data was lost on this host; deletes nothing
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
@@ -6921,7 +6921,7 @@ Environment:
   HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
 
 Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
-for the rolling-update gate.
+for their approval.
 END
 }
 

@@ -17,7 +17,7 @@
     herd_register: herd_judgements
     herd_failed_calls: "{{ ansible_play_hosts | map('extract', hostvars, 'herd_errors') | flatten }}"
 
-- name: Store the record, release the locks, and delete the files and secrets of this run
+- name: Store what was deployed, release the locks, and delete the files and secrets of this run
   herd_host: { operation: finish, plan: "{{ herd_plan }}" }
   loop: "{{ herd_own.calls.finish }}"
   delegate_to: "{{ herd_delegate }}"

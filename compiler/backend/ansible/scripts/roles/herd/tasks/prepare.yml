@@ -1,5 +1,5 @@
 # Applies the changes that stop no service, on all hosts at once.
-- name: Install the release and the record, and set up the hosts
+- name: Install the files, and set up the hosts
   ansible.builtin.import_tasks: call.yml
   vars: { herd_operation: prepare }
 

@@ -63,7 +63,7 @@ hosts=(zk1.example.com zk2.example.com zk3.example.com)
 ready_port=2181
 networks=(default)
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=demo.invalid/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll

@@ -60,7 +60,7 @@ hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=2181
 networks=(default)
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=registry.east.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll

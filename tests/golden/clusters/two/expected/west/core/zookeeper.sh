@@ -60,7 +60,7 @@ hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=2181
 networks=(default)
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=registry.west.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll

@@ -67,7 +67,7 @@ hosts=(ops1 ops2 ops3)
 ready_port=5050
 networks=(default)
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=farm.invalid/zookeeper:4802c221f8c4123409192d019aa2158d
 gate=(
   /usr/local/bin/zookeeper-roll

@@ -84,7 +84,7 @@ secret_files=(
   '' # delivered: from_env NOMAD_TOKEN
 )
 
-# Rolling-update gate, which must pass before a running container is replaced.
+# The program that must approve each replacement of a running container.
 gate_image=farm.invalid/nomad-agent:08ebd4f29431eb79a53fe07ceb0c9fec@sha256:run-herdc-lock
 gate=(
   /usr/local/bin/nomad-roll

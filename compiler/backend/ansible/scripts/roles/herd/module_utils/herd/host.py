@@ -296,7 +296,7 @@ def update_service(host, step):
     if answer.status != 0:
         is_rolled_back = bool(step["predecessors"]) and withdraw(host, step)
         if answer.status == WAITING:
-            return postpone(step, answer.summary["waiting"] or "its gate is closed", outcome="postponed")
+            return postpone(step, answer.summary["waiting"] or "the other members are not ready", outcome="postponed")
         raise Failure(*host.explain(answer), *describe_version(host, step, is_rolled_back),
                       outcome="rolled back" if is_rolled_back else "failed")
 
