@@ -24,13 +24,14 @@ class Steps(unittest.TestCase):
         self.assertEqual(self.step_on_a(outdated(health="starting"), outdated(), outdated())["members"], ["b", "c"])
 
     def test_a_broken_member_does_not(self):
-        step = self.step_on_a(outdated(health="crash loop", broken=True), outdated(), outdated())
+        step = self.step_on_a(outdated(health="crash loop"), outdated(), outdated())
         self.assertEqual(step["members"], [])
         self.assertNotIn("--lacks-quorum", step["arguments"])
 
     def test_a_repair_may_lack_a_quorum(self):
         broken = outdated(health="unhealthy", broken=True)
-        self.assertIn("--lacks-quorum", self.step_on_a(broken, broken, outdated())["arguments"])
+        self.assertIn("--lacks-quorum", self.step_on_a(broken, broken, broken)["arguments"])
+        self.assertNotIn("--lacks-quorum", self.step_on_a(broken, broken, outdated())["arguments"])
 
     def test_a_running_proxy_gets_a_new_password_in_a_step_of_its_own(self):
         proxy = service("edge", "a", proxy=True, marathon_login="login")

@@ -119,7 +119,8 @@ power_off web3
 record dead-status 1 'herdc status'
 change cluster.herd 'machines servers {' $'machines servers {\n  retired = ["web3"]'
 change cluster.herd '"web3" # the data' '"web4" # the data'
-record restore 0 'herdc deploy --yes --restore db-data' '/^warning|^~ backup|^    db-data|^The latest/b; /^Deployed/,$!d'
+record restore 0 'herdc deploy --yes --restore db-data' \
+  '/^warning|^~ backup|^    db-data|^The latest/b; /^Deployed/,$!d'
 record restore 0 "curl --silent http://$network.4/"
 
 "$scenarios/insert_transcripts.py" "$transcripts" "$root/docs"

@@ -86,7 +86,7 @@ TEST_CASE("a running proxy gets a new password for Marathon directly after Marat
 
 TEST_CASE("the members of an ensemble in a crash loop are replaced one at a time") {
   Shop shop;
-  shop.service("web").is_ensemble = true;
+  shop.service("web").is_ensemble = shop.service("web").has_builtin_gate = true;
   for (const auto& host : shop.cluster.hosts) {
     auto& line = shop.report(host.name, "web", Action::restart);
     line.running = false;
@@ -94,7 +94,9 @@ TEST_CASE("the members of an ensemble in a crash loop are replaced one at a time
     line.health = "crash loop";
   }
   CHECK(batches_of(shop) == "restart web@h1; restart web@h2; restart web@h3");
-  CHECK(shop.plan().stages.at(0).at(0).as<UpdateService>()->lacks_quorum);
+  const auto stage = shop.plan().stages.at(0);
+  CHECK(stage.at(0).as<UpdateService>()->lacks_quorum);
+  CHECK_FALSE(stage.at(1).as<UpdateService>()->lacks_quorum);  // so a repair that does not work stops there
 }
 
 TEST_CASE("services follow the start order, and running proxies come last unless a route moves") {

@@ -183,6 +183,18 @@ TEST_CASE("the routes are announced during the watch, but only if they work") {
   CHECK(is_announced == works);
 }
 
+TEST_CASE("the routes are announced before the monitoring is updated") {
+  FakeRollout rollout(1);
+  rollout.shop.service("db").is_monitoring = true;
+  rollout.shop.report("h1", "db", Report::Action::reload);
+  rollout.dead_routes = [] { return ""; };
+  std::string updated_before;
+  rollout.hooks.on_serving = [&] { updated_before = rollout.updates(); };
+  CHECK(rollout.succeeds());
+  CHECK(updated_before == "h1");
+  CHECK(rollout.updates() == "h1 h1");
+}
+
 TEST_CASE("a postponed update does not wait for the health of its server") {
   FakeRollout rollout(3);
   rollout.wait_seconds = 10;

@@ -242,7 +242,7 @@ class Session {
     }
     if (!request_.maintenance) {
       hooks.on_serving = [this] {
-        show_routes(scope_, emit_);
+        if (!ending_.has_shown_routes) show_routes(scope_, emit_);
         ending_.has_shown_routes = true;
       };
     }

@@ -181,22 +181,24 @@ class HostPlanner {
     update.adopts = line->adopts;
     if (service.job && action == Action::add) update.last_success = last_success_elsewhere(name);
     update.is_urgent = line->unfinished || !is_healthy;
-    update.lacks_quorum = !is_healthy && has_lost_quorum(service);
+    update.lacks_quorum = lacks_quorum_after_repair(service);
     // A member in a crash loop may happen to be between two of its starts.
-    const bool is_in_service = is_running || (line->broken && (service.is_ensemble || service.is_gated));
+    const bool is_in_service = is_running || (line->broken && (service.has_builtin_gate || service.is_gated));
     update.is_parallel = !line->unfinished && (action == keep || !is_in_service);
     // A new host would take the address, unless the present holder already sends its advertisements there.
     update.is_last |= action == Action::add && holds_address(scope_.cluster, service);
     add(update, label, line->changes);
   }
 
-  /// Returns whether at least half of the members of an ensemble have a container that is not healthy.
-  bool has_lost_quorum(const Deployment::Service& service) const {
-    const auto down = std::ranges::count_if(service.hosts, [&](const auto& host) {
+  /// Returns whether an ensemble still has no quorum once its members up to this host have been repaired.
+  bool lacks_quorum_after_repair(const Deployment::Service& service) const {
+    const auto is_down = [&](const std::string& host) {
       const auto* line = draft_.find<ServiceReport>(host, service.name);
       return line != nullptr && !line->image.empty() && !line->is_healthy();
-    });
-    return service.is_ensemble && down > 1 && 2 * down >= std::ssize(service.hosts);
+    };
+    const auto later_hosts = std::next(std::ranges::find(service.hosts, host_.name));
+    const auto still_down = std::count_if(later_hosts, service.hosts.end(), is_down);
+    return service.is_ensemble && is_down(host_.name) && 2 * still_down >= std::ssize(service.hosts);
   }
 
   std::string last_success_elsewhere(const std::string& job) const {

@@ -77,7 +77,7 @@ struct UpdateService {
   bool stops = false;          ///< it stops a container, so the host is drained from the proxies first
   bool surges = false;         ///< a temporary container of the new version takes the requests meanwhile
   bool is_urgent = false;      ///< the service is already down or unhealthy on this host
-  bool lacks_quorum = false;   ///< so is it on most hosts, and one repaired member may stay unhealthy
+  bool lacks_quorum = false;   ///< it may stay unhealthy until the members on later hosts are repaired
   bool is_parallel = false;    ///< it disturbs no running container, so all hosts can run it at once
   bool is_last = false;        ///< it follows the other hosts, as the replacement of a leader does
   bool was_running =

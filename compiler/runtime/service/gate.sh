@@ -5,9 +5,10 @@
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that has stopped is
 # started without the gate. For a broken one, the gate skips the health of the others, because the update may be the
 # repair of all of them. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/files common/messages common/paths common/report common/this_host docker/answers docker/containers
-import docker/fetch service/container/containers service/container/definition service/container/options
-import service/container/peers service/container/settings service/health service/network/isolation
+import common/files common/messages common/paths common/report common/this_host common/waiting docker/answers
+import docker/containers docker/fetch service/container/containers service/container/definition
+import service/container/options service/container/peers service/container/settings service/health
+import service/network/isolation
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
@@ -165,7 +166,7 @@ enter_gate() {
   fi
 
   check_health "$id" 1
-  if is_broken "$id"; then
+  if is_broken "$id" || keeps_failing_requests "$id"; then
     is_repair=yes
   fi
   if has_gate; then
@@ -173,6 +174,12 @@ enter_gate() {
   elif [[ -z $is_repair ]] && is_waiting_for_peers; then
     postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
   fi
+}
+
+# keeps_failing_requests ID: Docker has no result for a check by request, so this tries for longer than an election.
+keeps_failing_requests() {
+  local id=$1 election_seconds=20
+  [[ $health == unhealthy ]] && request_check_of "$id" && ! wait_until "$election_seconds" passes_check "$id"
 }
 
 take_rolling_lock() {

@@ -19,6 +19,7 @@ readonly max_retry_seconds=10 # after this time, a `command` that has failed is 
 readonly default_check_timeout=30 default_check_retries=3 # those of Docker
 readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
+readonly max_check_delay=3 # a longer `ready` would only keep a healthy container waiting
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
@@ -125,13 +126,13 @@ command_timeout_of() {
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
 # is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
-# still calls healthy may only be waiting for an election. A request has no result of Docker.
+# still calls healthy may only be waiting for an election.
 is_broken() {
   local id=$1
   if is_crashing "$id"; then
     ! is_running "$id" || [[ $health != healthy ]]
   else
-    [[ $health == unhealthy && ${container[$id.health]} =~ ^(unhealthy|none)$ ]]
+    [[ $health == unhealthy && ${container[$id.health]} == unhealthy ]]
   fi
 }
 
@@ -262,9 +263,9 @@ has_settled() {
   ((REPLY > delay)) # both times are rounded down
 }
 
-# Returns in REPLY the result of first_check_delay, unless this run waits for less.
+# Returns in REPLY how long a program gets to start before its first check.
 settle_time() {
-  first_check_delay
+  REPLY=$((settle_seconds < max_check_delay ? settle_seconds : max_check_delay))
   REPLY=$((options[wait] < REPLY ? options[wait] : REPLY))
 }
 

@@ -51,7 +51,7 @@ for host in "${machines[@]}"; do
   wait_for 20 "the sick member" is_sick "$host"
 done
 change cluster.herd '"v2"' '"repaired"'
-start_deployment --wait 8
+start_deployment --wait 15
 has_repair() { [[ $(version_on "$1") == repaired ]]; }
 wait_for 60 "the second repaired member" has_repair ops110
 has_repair ops100 || fail "the first member was rolled back"

@@ -53,7 +53,7 @@ log "the URLs are printed before the watch, which lasts as long as \`ready\` say
 change cluster.herd '"v1"' '"v2"'
 change cluster.herd 'ready = 6s' 'ready = 20s'
 start_deployment --wait 10
-wait_for 60 "the watch" grep --extended-regexp 'Watching it for [0-9]+ s' "$WORK/deployment.log"
+wait_for 60 "the watch" grep --extended-regexp 'Watching the new containers for [0-9]+ s' "$WORK/deployment.log"
 grep --quiet http://web.example.com "$WORK/deployment.log" || fail "the URLs are missing"
 serves web v2 || fail "the new version does not serve"
 started=$(on ops100 docker inspect --format '{{.State.StartedAt}}' web)

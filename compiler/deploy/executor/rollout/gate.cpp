@@ -12,8 +12,8 @@ namespace {
 struct Member {
   std::string problem;  ///< empty if it is healthy
   bool is_leader = false;
-  bool is_broken = false;    ///< see `ServiceReport::broken`
-  bool fails_check = false;  ///< after its start period
+  bool is_broken = false;   ///< see `ServiceReport::broken`
+  bool is_failing = false;  ///< it is neither healthy nor in its first start
 };
 
 Member inspect_member(const HostClient& host, const Deployment::Service& service) {
@@ -23,7 +23,7 @@ Member inspect_member(const HostClient& host, const Deployment::Service& service
   if (line->running && line->is_healthy()) return {.problem = "", .is_leader = line->leader};
   return {.problem = fmt::format("the member on {} is {}", host.name(), line->health),
           .is_broken = line->broken,
-          .fails_check = line->health == "unhealthy"};
+          .is_failing = line->health != "starting"};
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const St
   // The update of a broken member may be the repair of all. One that has only just begun to fail its check
   // may be waiting for an election, unless it already failed when the plan was made.
   const auto& own = members.at(step.host);
-  if (own.is_broken || (own.fails_check && update->is_urgent)) return "";
+  if (own.is_broken || (own.is_failing && update->is_urgent)) return "";
   for (const auto& [host, member] : members) {
     if (host != step.host && !member.problem.empty()) {
       return member.problem + "; if it is permanently lost, pass " +

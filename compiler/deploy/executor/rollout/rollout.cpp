@@ -78,10 +78,33 @@ void abandon_trials(Rollout& rollout) {
   }
 }
 
+/// Returns whether a step updates a job or the monitoring, which can take long but serves no request.
+bool is_background_update(const Step& step) {
+  const auto* update = step.as<UpdateService>();
+  return update != nullptr && (update->service->job || update->service->is_monitoring);
+}
+
+/// Returns the first stage of the background updates that follow all other updates, or null.
+const Stage* first_trailing_stage(const Plan& plan) {
+  const Stage* first = nullptr;
+  for (const auto& stage : plan.stages | std::views::reverse) {
+    if (is_background_update(stage.front())) {
+      first = &stage;
+    } else if (stage.front().is<UpdateService, Launch>()) {
+      return first;
+    }
+  }
+  return nullptr;
+}
+
+void announce_routes(const Rollout& rollout) {
+  if (rollout.hooks.on_serving && !rollout.failed_launches.any()) rollout.hooks.on_serving();
+}
+
 /// Checks that each updated container has kept running, and that the routes work.
 bool verify_result(const Rollout& rollout) {
   if (rollout.progress.must_stop()) return false;
-  rollout.updates.watch(rollout.failed_launches.any() ? nullptr : rollout.hooks.on_serving);
+  rollout.updates.watch([&] { announce_routes(rollout); });
   rollout.updates.recheck_all(rollout.hooks.examine_finally);
   if (rollout.progress.must_stop() || rollout.failed_launches.any()) return false;
   rollout.routes.verify_all();
@@ -104,8 +127,10 @@ RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, c
   HERDC_ASSERT(plan.refusals.empty(), "a plan that is refused must not run");
   Rollout rollout{hosts, plan, archives, hooks, emit};
   const auto may_continue = [&] { return !rollout.progress.must_stop(); };
+  const auto* trailing = first_trailing_stage(plan);
   for (auto& stage : plan.stages) {
     judge_trials(rollout, [&](const Step& trial) { return may_continue() && needs_health(stage, trial); });
+    if (&stage == trailing && may_continue() && rollout.routes.are_serving()) announce_routes(rollout);
     run_stage(stage, rollout);
   }
   judge_trials(rollout, [&](const Step&) { return may_continue(); });

@@ -15,7 +15,7 @@ struct Hooks {
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
   /// If set, probes an updated host after the last step, so that the caller need not examine it again.
   Examiner examine_finally = {};
-  /// If set, is called when the routes work, if the new containers are still being watched then.
+  /// If set, is called once or twice when the routes work, unless the rollout ends directly afterwards.
   std::function<void()> on_serving = {};
 };
 

@@ -50,10 +50,9 @@ void Updates::watch(const std::function<void()>& on_serving) const {
   const Wait wait(progress_.emit, "", "waiting to see that the new containers keep running");
   while (is_watching() && !routes_.are_serving()) platform::pause(500ms);
   if (!is_watching()) return;
-  if (on_serving) on_serving();
-  progress_.emit(
-      Event::summary(fmt::format("The new version is up. Watching it for {} s, in case it crashes.",
-                                 ceil<seconds>(remaining()).count())));
+  on_serving();
+  progress_.emit(Event::summary(fmt::format("Watching the new containers for {} s, in case one crashes.",
+                                            ceil<seconds>(remaining()).count())));
   platform::pause(remaining());
 }
 

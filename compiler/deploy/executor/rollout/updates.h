@@ -19,8 +19,8 @@ class Updates {
   /// Checks the first host of the same service, which has run longest, and the hosts since the last check.
   /// Checking all of them would make a rolling update quadratic.
   void recheck_before(const Batch& batch);
-  /// Waits until each container has run for the `watch_seconds` of its service. Calls `on_serving`, which may
-  /// be empty, if the routes work before that.
+  /// Waits until each container has run for the `watch_seconds` of its service. Calls `on_serving` if
+  /// the routes work before that.
   void watch(const std::function<void()>& on_serving) const;
   /// Fails the deployment unless each container has kept running. `examine` may be empty.
   void recheck_all(const Examiner& examine) const;

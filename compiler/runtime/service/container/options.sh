@@ -11,7 +11,7 @@
 #   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
 #   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
-#   --lacks-quorum       Most members are down, so keep a new container that is not healthy, and exit with status 3.
+#   --lacks-quorum       Too many other members are down, so keep a new container that is unhealthy, and exit with 3.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.

@@ -91,10 +91,6 @@ drift_check=() # its timeout in seconds, and then its command
 # Calls `run_check` for each entry of `checks`; see outcomes.sh.
 declared_checks() { :; }
 
-# Returns in REPLY how long a program gets to start or to reload before its first check. A longer `ready` would only
-# keep a healthy container waiting.
-first_check_delay() { REPLY=$((settle_seconds < 3 ? settle_seconds : 3)); }
-
 has_gate() { ((${#gate[@]} > 0)); }
 
 # set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.

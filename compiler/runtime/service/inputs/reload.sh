@@ -14,8 +14,7 @@ reload_service() {
   send_reload_signal || return 2
 
   if ((${#config_verify[@]} == 0)); then
-    first_check_delay
-    sleep "$REPLY" # without a verification command, the process only has to keep running
+    sleep "$settle_seconds" # without a verification command, the process only has to keep running
     reinspect_container "$id" && is_running "$id" && [[ ${container[$id.started]} == "$started" ]] || return 1
   elif ! output=$(container_message "$command_seconds" exec "$service" "${config_verify[@]}"); then
     printf '%s\n' "$output" | hide_secrets | tail -n 10 | log_quoted

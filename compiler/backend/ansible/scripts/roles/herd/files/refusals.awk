@@ -50,11 +50,13 @@ function check_deployment(    entry) {
 function check_records(    host) {
   for (host in predates_ledger) {
     if (host in is_taken_over) continue
-    refuse("The record of the last deployment on " host " is from an earlier herdc, and does not say where the data is.",
+    refuse("The last deployment to " host " was made by an earlier herdc, which did not note where the data is.",
            "Make sure that the source has moved no data since the last deployment, and add " host \
            " to herd_take_over to replace it.")
   }
-  for (host in is_damaged) print "note", "warning: " host ": the record of the last deployment is damaged, so it is ignored"
+  for (host in is_damaged) {
+    print "note", "warning: " host ": the record of the last deployment is damaged, so it is ignored"
+  }
   for (host in is_holder) {
     if (host in is_declared_host || secret_count[host] == 0) continue
     print "note", host ": it has left the source; unless you trust it, rotate the secrets that it had:" \

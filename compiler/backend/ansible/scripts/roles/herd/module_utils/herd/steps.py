@@ -107,17 +107,20 @@ def group_of(step):
 def checked_members(run, step):
     """Returns the other hosts on which a service must be healthy before this step stops it: the built-in gate."""
     is_skipped = f"--skip-gate={step.name}" in run.options_of(step.resource, step.host)
-    is_repair = step.report["broken"] or step.report["health"] == "unhealthy"
+    is_repair = step.report["health"] not in (*HEALTHY, "starting")
     if step.resource.gate and step.stops_container and not is_repair and not is_skipped:
         return [host for host in step.resource.hosts if host != step.host]
     return []
 
 
 def lacks_quorum(run, step):
-    """Returns whether this member of an ensemble, and at least half of all, have a container that is not healthy."""
+    """Returns whether an ensemble still has no quorum once its members up to this one have been repaired."""
     reports = {host: run.find_report(host, "service", step.name) for host in step.resource.hosts}
     down = [host for host, report in reports.items() if report["image"] and report["health"] not in HEALTHY]
-    return step.resource.ensemble and step.host in down and len(down) > 1 and 2 * len(down) >= len(reports)
+    if not step.resource.ensemble or step.host not in down:
+        return False
+    still_down = down[down.index(step.host) + 1:]
+    return 2 * len(still_down) >= len(reports)
 
 
 def routes_by_proxy_host(run, service):
