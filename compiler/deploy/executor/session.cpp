@@ -187,9 +187,23 @@ class Session {
     survey_.find_excluded_parties();
     if (!survey_.find_outdated_secrets()) return false;
     plan_ = plan_deployment(hosts_.scope, survey_.reports(), records_.record(), request_.target);
+    excuse_restored_hosts();
     check_change();
     warn_of_unmonitored_hosts(scope_, known_.all(), emit_);
     return true;
+  }
+
+  /// A retired host that does not answer is expected in the deployment that restores its data.
+  void excuse_restored_hosts() {
+    for (const auto& step : plan_.stages | std::views::join) {
+      const auto* change = step.as<SwitchData>();
+      if (change == nullptr || !change->move.is_restore()) continue;
+      for (const auto& host : change->move.lost_hosts) {
+        if (scope_.unretired.erase(host) == 0) continue;
+        plan_.notes.push_back(
+            host + ": later deployments fail until it answers, or you delete it from `hosts` and `retired`");
+      }
+    }
   }
 
   void check_change() {

@@ -38,7 +38,7 @@ struct Scope {
   Names restored_volumes = {};  ///< --restore
   Names deleted_copies = {};    ///< --delete-old-copy
   Names absent = {};  ///< the selected hosts that have left `hosts`, because they are down or fully retired
-  Names unretired = {};  ///< the retired hosts in `absent` that did not answer, so nothing is removed there
+  Names unretired = {};  ///< the retired hosts in `absent` that did not answer, unless their data is restored
   Names locked = {};     ///< the hosts that the command has locked, if that has a wider scope than this one
   Names without_secrets = {};      ///< the hosts to which a dry run sends placeholders instead of the secrets
   Deployment::Intent intent = {};  ///< see `pending_intent`

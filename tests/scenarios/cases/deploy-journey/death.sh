@@ -17,7 +17,7 @@ if is_selected move; then
   refused "Restore to another path" herdc deploy --yes
   change cluster.herd '/db" }' '/db2" }'
 fi
-release "Restore the shop on ops100" ops110
+release "Restore the shop on ops100"
 await_writes
 assert_restored rows db-data "$backup_time" "$loss_time"
 assert_restored uploads uploads "$backup_time" "$loss_time"
