@@ -17,6 +17,8 @@
 set -euo pipefail
 # shellcheck source=/dev/null # repository.sh
 source /usr/local/lib/backup/repository.sh
+# shellcheck source=/dev/null # sqlite.sh
+source /usr/local/lib/backup/sqlite.sh
 
 # herdc's marker identifies a disk, and must not move to another one with the data.
 readonly marker='.herd-volume*'
@@ -52,7 +54,6 @@ describe_manifests() { find /data -maxdepth 2 -ignore_readdir_race -type f -name
 # Source: "Backing up AOF persistence" in https://valkey.io/topics/persistence/
 copy_between_rewrites() {
   local attempt before
-  mkdir -p /scratch
   for ((attempt = 0; attempt < max_copy_attempts; ++attempt)); do
     rm -rf /scratch/data
     before=$(describe_manifests)
@@ -65,14 +66,27 @@ copy_between_rewrites() {
   die "cannot copy the volume: Docker's disk is full, or the server has rewritten its log during each attempt"
 }
 
-save_copy() { # FLAG...
-  # Patterns match the absolute paths of the copy. They follow their flag after `=`, or as the next argument.
-  set -- "${@/#'/data/'/'/scratch/data/'}"
-  set -- "${@/'exclude=/data/'/'exclude=/scratch/data/'}"
-  trap 'rm -rf /scratch/data' EXIT
-  copy_between_rewrites
+# translate_patterns ARRAY_NAME DIRECTORY: lets the flags of restic in an array match a copy of /data, because patterns
+# match absolute paths. A pattern follows its flag after `=`, or as the next argument.
+translate_patterns() {
+  local -n translated=$1
+  translated=("${translated[@]/#'/data/'/"$2/"}")
+  translated=("${translated[@]/'exclude=/data/'/"exclude=$2/"}")
+}
+
+# Saves /data, with copies of the files that cannot be read while they change. A relative path such as `data` becomes
+# /data in the snapshot.
+save_volume() { # FLAG...
+  local volume=/data
+  local -a flags=("$@" "--exclude=/data/$marker")
   cd /scratch
-  save --exclude="/scratch/data/$marker" "$@" data # the relative path becomes /data in the snapshot
+  copy_databases flags
+  if [[ -n $(describe_manifests) ]]; then
+    copy_between_rewrites
+    translate_patterns flags /scratch/data
+    volume=data
+  fi
+  save "${flags[@]}" "$volume"
 }
 
 back_up() { # FLAG...
@@ -85,11 +99,7 @@ back_up() { # FLAG...
     echo "the volume is empty, so there is nothing to back up"
     return 0
   fi
-  if [[ -n $(describe_manifests) ]]; then
-    save_copy "$@"
-  else
-    save --exclude="/data/$marker" "$@" /data
-  fi
+  save_volume "$@"
 }
 
 restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
@@ -97,8 +107,8 @@ restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --ve
 test_latest() {
   local id
   id=$(resolve_backup latest)
-  trap 'rm -rf /scratch/data' EXIT
   restore_to "$id" /scratch
+  check_databases
 }
 
 require_empty_volume() { is_empty /data || die "the volume is not empty; stop its service, and move its files away"; }
@@ -111,6 +121,7 @@ restore() { # [ID]
   trap 'rm -rf "$staging"' EXIT
   rm -rf "$staging"
   restore_to "$id" "$staging"
+  put_databases_in_place "$staging"
   ! is_empty "$staging/data" || die "the backup $id has no files"
   require_empty_volume
   raise_generation "$id" # not earlier, because that makes it the latest backup
@@ -168,4 +179,7 @@ guard() { # [--claim|--init]
   fi
 }
 
+mkdir -p /scratch
+# The container is kept after the run, and these files are not encrypted.
+trap 'rm -rf /scratch/{data,"$consistent","$verbatim"}' EXIT
 run_job "$@"

@@ -1,0 +1,199 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # variables are shared with restic.sh
+# SQLite databases in a backup of files. Their live files are left out of the snapshot's /data, and a restore puts the
+# copies in these directories of the snapshot in their place:
+#
+#   /herd-consistent/volume   The copies that SQLite has made. They have no journal files.
+#   /herd-verbatim/volume     The files that SQLite cannot copy, with their journal files.
+#
+# The service controls these files, so every program that opens them runs as `nobody` with /scratch as its root. It
+# sees neither the secrets nor the repository. The volume is read-only at /scratch/volume, so SQLite can neither create
+# a journal file there nor change the owner of one.
+
+readonly consistent=herd-consistent verbatim=herd-verbatim
+readonly journal_suffixes=(-journal -wal -shm)
+readonly max_database_attempts=10
+readonly busy_milliseconds=3000
+readonly nobody=65534
+
+# --- The sandbox ---
+
+prepare_sandbox() {
+  local -a files=(/usr/bin/{cp,rm,sqlite3})
+  mapfile -t -O "${#files[@]}" files < <(ldd "${files[@]}" | grep -oP '/\S+(?= \()' | sort --unique)
+  cp --parents --dereference "${files[@]}" /scratch
+  mkdir -p /scratch/{tmp,"$consistent","$verbatim"}
+}
+
+# sandboxed CAPABILITIES PROGRAM ARGUMENT...: runs a program in /scratch, without the variables and the locks of the job.
+# It may read files with any permissions, and has the further capabilities, each of which follows a comma.
+sandboxed() {
+  local capabilities=cap_dac_override$1
+  env --ignore-environment HOME=/nonexistent /usr/sbin/capsh --chroot=/scratch --keep=1 --groups= --gid="$nobody" \
+    --uid="$nobody" --caps="$capabilities=eip" --addamb="$capabilities" --no-new-privs --shell="/usr/bin/$2" -- \
+    "${@:3}" </dev/null 8<&- 9>&-
+}
+
+copy_files() { sandboxed ,cap_chown,cap_fowner cp --archive --parents "$@"; } # ARGUMENT...
+
+run_sqlite() { sandboxed '' sqlite3 -batch -bail -readonly "$@"; } # FILE COMMAND...
+
+# --- Backups ---
+
+# Prints the paths in the sandbox of the files with SQLite's header, each with a null byte.
+find_databases() {
+  local file header
+  while IFS= read -r -d '' file; do
+    # The header ends with a null byte. The file may have been deleted.
+    if IFS= read -r -d '' -n 16 header 2>/dev/null <"/data/$file" && [[ $header == 'SQLite format 3' ]]; then
+      printf '/volume/%s\0' "$file"
+    fi
+  done < <(find /data -ignore_readdir_race -path "/data/$marker" -prune -o -type f -size +15c -printf '%P\0')
+}
+
+# Sets the array `live_files` to a database and the journal files that it has now.
+find_live_files() { # DATABASE
+  local file
+  live_files=()
+  for file in "$1" "${journal_suffixes[@]/#/"$1"}"; do
+    if [[ -f /scratch$file ]]; then
+      live_files+=("$file")
+    fi
+  done
+}
+
+describe_live_files() { # DATABASE
+  find_live_files "$1"
+  stat --format='%n %i %s %z' -- "${live_files[@]/#//scratch}" 2>/dev/null
+}
+
+# Takes SQLite's shared lock on the database on the standard input if it is in WAL mode. The lock lasts while that file
+# is open. A program then keeps its journal files when it closes the database, so the next attempt can read them.
+# Source: "The Lock-Byte Page" in https://www.sqlite.org/fileformat.html, and https://www.sqlite.org/walformat.html
+keep_journal_files() {
+  perl -MFcntl=F_RDLCK,SEEK_SET -e '
+    my ($F_OFD_SETLK, $version_offset, $wal_version, $shared_first, $shared_size) = (37, 18, 2, 0x40000002, 510);
+    sysseek STDIN, $version_offset, SEEK_SET;
+    sysread STDIN, my $version, 1;
+    my $lock = pack "s s x4 q q i x4", F_RDLCK, SEEK_SET, $shared_first, $shared_size, 0;
+    fcntl STDIN, $F_OFD_SETLK, $lock if ord($version) == $wal_version;'
+}
+
+# Without the read transaction, each write would restart the backup. Source: https://www.sqlite.org/backup.html
+copy_with_sqlite() { # DATABASE
+  # The empty file keeps the owner and the mode. The link avoids quoting its name for SQLite.
+  copy_files --attributes-only "$1" "/$consistent" &&
+    ln --symbolic --force --no-target-directory "/$consistent$1" /scratch/copy &&
+    run_sqlite "$1" ".timeout $busy_milliseconds" BEGIN 'PRAGMA schema_version' '.backup /copy' >/dev/null
+}
+
+# Files that do not change are as a crash would leave them, which SQLite can recover from. This also covers a database
+# in WAL mode that no program has open, for which SQLite would have to create journal files.
+copy_unchanged() { # DATABASE
+  local before
+  before=$(describe_live_files "$1") || return
+  sleep 0.02 # a write in the same tick of the kernel's clock would not change the time of the file
+  find_live_files "$1"
+  copy_files "${live_files[@]}" "/$verbatim" && [[ $(describe_live_files "$1") == "$before" ]]
+}
+
+discard_copy() { sandboxed '' rm --force -- "$1" "${journal_suffixes[@]/#/"$1"}"; } # PATH
+
+# Copies a database unless it has been deleted, or exits.
+copy_database() { # DATABASE
+  local attempt error='' name=${1#/volume/}
+  for ((attempt = 0; attempt < max_database_attempts; ++attempt)); do
+    [[ -f /data/$name ]] || return 0
+    { exec 8<"/data/$name" && keep_journal_files <&8; } || continue
+    if error=$(copy_with_sqlite "$1" 2>&1); then
+      return 0
+    fi
+    discard_copy "/$consistent$1"
+    if copy_unchanged "$1"; then
+      echo "${name@Q} is saved as it is, because SQLite cannot copy it: $error"
+      return 0
+    fi
+    discard_copy "/$verbatim$1"
+  done
+  die "cannot back up ${name@Q}: it keeps changing or Docker's disk is full, and SQLite cannot copy it: $error." \
+    "To leave it out, add \`--exclude=/data/$name\` to the job's \`flags\`"
+}
+
+# Tests whether a flag excludes a path or one of its directories literally. Only restic evaluates other patterns.
+is_excluded() { # PATH FLAG...
+  local flag
+  [[ ${*:2} != *'!'* ]] || return 1 # a negated pattern may include it again
+  for flag in "${@:2}"; do
+    if [[ $flag == --exclude=/data/* && $flag != *[][*?\\]* && $1/ == "${flag#--exclude=}"/* ]]; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# copy_databases ARRAY_NAME: copies the databases of the volume. Appends the arguments that replace their live files
+# with the copies to an array with the flags of `restic backup`, which must run in /scratch.
+copy_databases() {
+  local -n arguments=$1
+  local database file flag previous=''
+  local -a databases live_files exclusions=() patterns=()
+  mapfile -d '' databases < <(find_databases)
+  ((${#databases[@]} > 0)) || return 0
+  [[ -d /scratch/volume ]] || die "the volume has a SQLite database, so the job must also mount it at /scratch/volume"
+  prepare_sandbox
+  for database in "${databases[@]}"; do
+    ! is_excluded "/data${database#/volume}" "${arguments[@]}" || continue
+    (copy_database "$database") # the end of the subshell releases its lock
+    for file in "/data${database#/volume}"{,-journal,-wal,-shm}; do
+      [[ -d $file ]] || exclusions+=("--exclude=${file//[][*?\\]/\\&}")
+    done
+  done
+
+  for flag in "${arguments[@]}"; do
+    if [[ $flag == --*exclude=* || $previous =~ ^(-e|--i?exclude)$ ]]; then
+      [[ $flag == --* ]] || patterns+=("$previous")
+      patterns+=("$flag")
+    fi
+    previous=$flag
+  done
+  translate_patterns patterns '/scratch/herd-*/volume'
+  arguments+=("${patterns[@]}" "${exclusions[@]}" "$consistent" "$verbatim")
+}
+
+# --- Restores ---
+
+# Checks the copies that SQLite has made, which must have been restored to /scratch. Exits if one is damaged.
+check_databases() {
+  local file name result
+  [[ -d /scratch/$consistent/volume ]] || return 0
+  prepare_sandbox
+  while IFS= read -r -d '' name; do
+    file=/$consistent/volume/$name
+    result=$(run_sqlite "$file" 'PRAGMA integrity_check' 2>&1) || true
+    if [[ $result == ok ]]; then
+      echo "${name@Q} has passed SQLite's integrity check"
+    elif [[ $result =~ ^(Parse\ e|E)rror.*(no\ such|unknown)\ (collation|function|module|tokenizer) ]]; then
+      echo "${name@Q} cannot be checked without the extensions of its application: $result"
+    else
+      die "the backup of ${name@Q} fails SQLite's integrity check: $result"
+    fi
+  done < <(find "/scratch/$consistent/volume" -type f -printf '%P\0' | sort --zero-terminated)
+}
+
+# Moves the copies in a restored snapshot to its `data`.
+put_databases_in_place() { # DIRECTORY
+  local copies name parent
+  for copies in "$1"/{"$consistent","$verbatim"}/volume; do
+    [[ -d $copies && ! -L $copies ]] || continue
+    while IFS= read -r -d '' name; do
+      parent=$1/data/$name
+      parent=${parent%/*}
+      # A symbolic link in the backup must not lead out of the volume.
+      if (cd -P -- "$parent" 2>/dev/null && [[ $PWD == "$parent" ]]); then
+        mv --no-target-directory -- "$copies/$name" "$1/data/$name"
+      else
+        echo "${name@Q} is left out, because its directory was excluded or deleted during the backup"
+      fi
+    done < <(find "$copies" -type f -printf '%P\0')
+  done
+}
