@@ -9,10 +9,11 @@
 readonly own_generation_file=/runs/generation
 readonly tag_pattern='"tags":\[[^]]*' # precedes a tag; the excluded paths of a snapshot can have the same words
 
-# Prints each snapshot as a line of JSON, oldest first. The images of databases have no jq.
+# Prints each snapshot as a line of JSON, oldest first. The images of databases have no jq. It takes no lock, so
+# that of a dead host does not hide its backups.
 list_snapshots() {
   local json
-  json=$(restic snapshots --json) || exit
+  json=$(restic --no-lock snapshots --json) || exit
   # shellcheck disable=SC2001 # Bash is slow with long strings
   sed 's/,{"time":/\n&/g' <<<"$json"
 }

@@ -1,7 +1,9 @@
 # shellcheck shell=bash
+# shellcheck disable=SC2154 # variables are shared with generations.sh
 # The restic repository of a backup, and the jobs that use it. The variables are the `env` of a
 # `std.backup.destination`, and BACKUP_NAME. The host sets HERD_EMPTIED_VOLUMES if it records what the volumes hold. Its
-# value names those that have lost nearly all of their files.
+# value names those that have lost nearly all of their files. A deployment sets HERD_LOST_HOSTS for a restore if no
+# previous host of the data is working. Its value names those that are known, separated by commas.
 #
 # The jobs of one backup share the directory /runs, which they lock, so they run one at a time.
 umask 077
@@ -31,6 +33,10 @@ esac
 
 restic() { command restic "${options[@]}" "$@"; }
 
+# Runs a short command of restic. A deployment must not wait while restic 0.18 repeats a refused request for 15 minutes.
+time_limit=()
+ask_destination() { "${time_limit[@]}" env restic "${options[@]}" "$@"; } # ARGUMENT...
+
 # shellcheck source=/dev/null # generations.sh
 source "${BASH_SOURCE[0]%/*}/generations.sh"
 
@@ -48,6 +54,15 @@ wait_for_turn() {
   sync "$containers"
 }
 
+# Tests whether the owner of a lock is a job on a previous host of the data, which a restore is replacing. Such a job
+# has the ID of its container as its host name, unless it uses the network of the host.
+is_on_lost_host() { # HOSTNAME
+  [[ -v HERD_LOST_HOSTS ]] || return 1
+  # If no host is known, only one that has never had the data can tell that a container is not its own.
+  [[ -n $HERD_LOST_HOSTS || ! -e $own_generation_file ]] || return 1
+  [[ $1 =~ ^[0-9a-f]{12}$ || ,$HERD_LOST_HOSTS, == *,"${1%%.*}"[.,]* ]]
+}
+
 # Removes the locks of killed runs. restic cannot tell that another container has ended, so it takes such a lock for
 # stale only when it has not been refreshed for 30 minutes. It cannot remove single locks either.
 # Source: `Stale` in internal/restic/lock.go of restic 0.14 and 0.18.
@@ -58,7 +73,7 @@ remove_stale_locks() {
   [[ -n $locks ]] || return 0
   for lock in $locks; do
     owner=$(restic --no-lock cat lock "$lock" | sed -n 's/^ *"hostname": "\(.*\)",$/\1/p') || return 0
-    grep -qxF -- "$owner" "$containers" || return 0
+    grep -qxF -- "$owner" "$containers" || is_on_lost_host "$owner" || return 0
   done
   restic unlock --remove-all
 }
@@ -69,12 +84,15 @@ has_backup() {
   [[ -n $id ]]
 }
 
+can_read_repository() { ask_destination --no-lock cat config >/dev/null; }
+
 open_repository() {
-  if ! restic --no-lock cat config >/dev/null; then
+  if ! can_read_repository; then
     [[ -n $starts_over ]] || ! grep -qsxF -- "$BACKUP_LOCATION" "$locations" ||
-      die "the earlier backups in $BACKUP_LOCATION are unreachable or gone; if they are lost, run" \
-        "\`herdc run $BACKUP_NAME -- --start-over\`"
-    restic init # which refuses an existing repository
+      die "the earlier backups in $BACKUP_LOCATION are unreachable or gone; check \`credentials\`, or if they are" \
+        "lost, run \`herdc run $BACKUP_NAME -- --start-over\`"
+    # This refuses an existing repository.
+    ask_destination init || die "cannot create a repository in $BACKUP_LOCATION; check \`url\` and \`credentials\`"
   fi
   grep -qsxF -- "$BACKUP_LOCATION" "$locations" || echo "$BACKUP_LOCATION" >>"$locations"
   remove_stale_locks
@@ -114,22 +132,43 @@ save() { # ARGUMENT...
   restic forget --group-by=host --keep-within="${BACKUP_KEEP_DAYS}d" --prune # the path can differ between backups
 }
 
-# Prints the time of the latest backup, as `herdc deploy --restore` expects it.
-print_backup_time() {
-  local id time
-  id=$(resolve_backup latest)
-  time=$(TZ=UTC restic snapshots --compact "$id" | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
+# Prints the time of a backup, as the fields `restores` and `backup_role` of a job require it.
+print_backup_time() { # ID
+  local time
+  time=$(TZ=UTC restic --no-lock snapshots --compact "$1" |
+    grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
   echo "backup-time $(date -u -d "$time" +%s)"
+}
+
+# Proves that the destination accepts writes, and makes a backup unless there is one.
+start_backups() { # ARGUMENT...
+  local id
+  open_repository
+  # This creates and deletes a lock.
+  ask_destination cat config >/dev/null || die "cannot write to $BACKUP_LOCATION; check \`credentials\`"
+  join_generations
+  if ! has_backup; then
+    require_current_generation
+    back_up "$@"
+  fi
+  id=$(find_latest_backup)
+  if [[ -n $id ]] && ! is_incomplete "$id"; then
+    print_backup_time "$id"
+  fi
 }
 
 # run_job backup|first|test|restore|recover|guard [ARGUMENT...] [--start-over|--print-time]: calls the function
 # `back_up`, `test_latest`, `restore`, `recover` or `guard` of the entry point.
 run_job() {
-  local action=${1-}
+  local action=${1-} id
   shift || true
   if [[ ${*: -1} == --start-over ]]; then
     starts_over=yes
     set -- "${@:1:$#-1}"
+  fi
+
+  if [[ $action == first || $action == guard ]]; then
+    time_limit=(timeout 30)
   fi
 
   wait_for_turn
@@ -139,13 +178,7 @@ run_job() {
       require_current_generation
       back_up "$@"
       ;;
-    first)
-      open_repository
-      if ! has_backup; then
-        require_current_generation
-        back_up "$@"
-      fi
-      ;;
+    first) start_backups "$@" ;;
     test)
       remove_stale_locks
       if has_backup; then
@@ -155,10 +188,11 @@ run_job() {
       fi
       ;;
     restore | recover)
-      remove_stale_locks
       if [[ ${*: -1} == --print-time ]]; then
-        print_backup_time
+        id=$(resolve_backup latest)
+        print_backup_time "$id"
       else
+        remove_stale_locks
         restic snapshots
         "$action" "$@"
       fi

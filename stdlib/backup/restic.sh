@@ -4,8 +4,8 @@
 #   restic-job backup [FLAG...] [--start-over]
 #                                 Back up /data, and delete the expired backups. --start-over accepts that the volume
 #                                 has become empty, or that the earlier backups are gone.
-#   restic-job first [FLAG...]    Back up /data, unless it has a backup
-#   restic-job test               Restore the latest backup to /scratch, and verify it
+#   restic-job first [FLAG...]    Do that unless there is a backup, and fail unless the destination is writable
+#   restic-job test               Restore the latest backup to /scratch, and verify its files and SQLite databases
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
 #   restic-job restore --print-time
 #                                 Print the time of the latest backup
@@ -38,7 +38,7 @@ latest_backup_has_files() {
   if is_incomplete "$id"; then
     return 0 # it may lack all of them
   fi
-  count=$(restic ls --json "$id" |
+  count=$(restic --no-lock ls --json "$id" |
     awk '/"type":"(file|symlink)"/ && !/"path":"\/data\/\.herd-volume/ { ++count } END { print count + 0 }') || exit
   ((count > 0))
 }
@@ -162,6 +162,9 @@ require_no_backup() {
   join_generations
 }
 
+# Tests whether the volume has been empty since this host found a repository without backups.
+was_always_empty() { [[ ! -e $has_backed_up ]] && grep -qsx 0 "$own_generation_file"; }
+
 # The update of a service that has its data does not depend on the destination.
 guard() { # [--claim|--init]
   if [[ ${1-} == --claim ]]; then
@@ -172,10 +175,11 @@ guard() { # [--claim|--init]
   elif ! has_data && [[ ${1-} == --init ]]; then
     start_empty
   elif ! has_data && [[ -z ${BACKUP_IS_TRANSIENT-} ]]; then
-    require_no_backup
-  elif [[ ! -e $own_generation_file ]]; then
-    open_repository
-    join_generations
+    if was_always_empty && ! can_read_repository; then
+      echo "the destination cannot be read, but the volume has never had a backup"
+    else
+      require_no_backup
+    fi
   fi
 }
 

@@ -9,7 +9,7 @@ from herdc import Case, main
 SURFACE = {
     "commands": 35,
     "options": 97,
-    "fields": 608,
+    "fields": 609,
     "diagnostic codes": 498,
 }
 

@@ -108,7 +108,7 @@ class Reach(unittest.TestCase):
 
     def test_an_edit_of_a_feature_reaches_few_tests(self):
         # Most projects with a database have a migration and a backup, and many scenarios read a log.
-        limits = {"jobs": 45, "backups": 30, "logs": 20}
+        limits = {"jobs": 45, "backups": 30, "logs": 20, "moves": 20}
         for feature in INPUTS.declarations["features"]["docker"]:
             for module in INPUTS.matches(f"@{feature}") & INPUTS.matches("compiler/runtime"):
                 with self.subTest(module):

@@ -65,6 +65,31 @@ END
   assert_called 'docker start once'
 }
 
+@test "a first backup runs again for new inputs only, until it succeeds" {
+  local settings='is_first_backup=yes may_fail=yes config_files=(core/once/key)'
+  write_file "$GENERATED/core/once/key" right
+  write_job "$settings"
+  job
+  write_job "$settings" --memory=1g
+  job
+  refute_called 'docker start *'
+
+  write_file "$GENERATED/core/once/key" wrong
+  write_job "$settings" --env=FAKE=exit-1
+  job
+  assert_status 1 # nothing else would report the failure
+  HERD_RELEASE=$GENERATED job --json
+  assert_status 0
+  assert_called 'docker start *'
+
+  write_job "$settings"
+  job
+  assert_called 'docker start *'
+  write_file "$GENERATED/core/once/key" other
+  job
+  assert_called 'docker start *'
+}
+
 @test "a volume that a guard has created gets the user of its service, once" {
   write_service db "--restart=always --mount=type=bind,source=$data,target=/data app:1" \
     "directories() { directory '$data' 0:0 0755 volume=rows; }"

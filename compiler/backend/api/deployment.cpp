@@ -237,6 +237,8 @@ class DeploymentBuilder {
     if (job) service.job = model::mode_of(job);
     for (const auto volume : job.restores()) service.restores.insert(model_[*volume].name);
     for (const auto volume : job.guards()) service.guards.insert(model_[*volume].name);
+    service.backup_role = job.backup_role().value_or("");
+    if (job.backup_role()) service.backup = backup_of(job);
     if (job && !job.schedule()) {
       for (const auto& edge : model_.edges) {
         if (edge.to == id && edge.kind == model::EdgeKind::starts) {
@@ -244,6 +246,18 @@ class DeploymentBuilder {
         }
       }
     }
+  }
+
+  /// Returns the name of the job with the role "backup" that encloses `job` or is beside it, or "".
+  std::string backup_of(model::JobView job) const {
+    if (job.backup_role() == "backup") return job->name;
+    if (!job->owner.valid()) return "";
+    for (const auto id : model_.of_kind(schema::BlockType::service)) {
+      const auto other = model::job_of(model_, model_[id]);
+      const bool is_related = id == job->owner || model_[id].owner == job->owner;
+      if (is_related && other.backup_role() == "backup") return other->name;
+    }
+    return "";
   }
 
   void add_dependencies(Deployment::Service& service) const {

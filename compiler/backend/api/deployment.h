@@ -125,8 +125,10 @@ struct Deployment {
     Names restores = {};                                    ///< the volumes that this job fills from a backup
     Names guards = {};                                      ///< those whose writers wait for this job
     std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
-    std::string image = {};  ///< the name of the image of its own container, if herdc builds that
-    Names peer_checks = {};  ///< the names of its checks with `covers_peers`
+    std::string backup_role = {};                           ///< the field of a job
+    std::string backup = {};  ///< with a `backup_role`, the name of the job that makes the regular backups
+    std::string image = {};   ///< the name of the image of its own container, if herdc builds that
+    Names peer_checks = {};   ///< the names of its checks with `covers_peers`
     std::vector<Link> links = {};
     /// Of a proxy: the clients of each listener ":PORT" that is the address of an app.
     std::map<std::string, Names> app_listeners = {};

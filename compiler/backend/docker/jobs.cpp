@@ -108,6 +108,13 @@ artifact::Lines job_settings(const model::Model& model, model::JobView job, cons
   for (const auto volume : job.guards()) {
     lines.add(fmt::format("guarded_volumes+=({})", quoted(model[*volume].name)), volume.span());
   }
+  if (job.backup_role() == "first") {
+    lines.add("is_first_backup=yes", job.backup_role().span());
+    const auto waits_for_job = [&](const auto& edge) {
+      return edge.kind == model::EdgeKind::starts && model[edge.to].path == job->path;
+    };
+    if (std::ranges::none_of(model.edges, waits_for_job)) lines.add("may_fail=yes", job.backup_role().span());
+  }
   if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());
   }

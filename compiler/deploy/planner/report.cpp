@@ -118,6 +118,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("monitor_seconds", line.monitor_seconds);
   read("last_run", line.last_run);
   read("last_success", line.last_success);
+  read("last_backup", line.last_backup);
   read("next_run", line.next_run);
   read("abandons", line.abandons);
   read("emptied", line.emptied);

@@ -95,7 +95,7 @@ struct ServiceReport : Report {
   ReportedReference image;
   std::string restart_count;
   std::int64_t monitor_seconds = 0;  ///< after an update, how much longer the container must keep running
-  std::string last_run, last_success, next_run;
+  std::string last_run, last_success, last_backup, next_run;
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;
   Strings blockers;

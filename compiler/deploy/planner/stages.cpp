@@ -27,7 +27,7 @@ enum class Phase {
   agents,
   launches,
   proxies,        ///< their new routes may need the new services and apps
-  late_jobs,      ///< after a move or a repair; a first backup must not prolong the outage
+  late_jobs,      ///< first backups, and the jobs that would prolong the outage of a move or a repair
   drained_hosts,  ///< a new proxy does not know them yet
   former_hosts,   ///< of routed services, once the new hosts have the traffic
   former_apps,    ///< once the proxies no longer use them
@@ -140,6 +140,12 @@ bool is_late_job(const Deployment& cluster, const std::string& name) {
   return is_job(name) && std::ranges::all_of(waiting_for(cluster, name), is_job);
 }
 
+/// Returns whether a step contacts the destination of a backup, which may be slow, and nothing waits for it.
+bool is_unawaited_first_backup(const Step& step) {
+  const auto* update = step.as<UpdateService>();
+  return update != nullptr && update->service->backup_role == "first" && update->service->before.empty();
+}
+
 /// Returns the services that the deployment repairs. One that has never been deployed is not down.
 Names services_that_are_down(const Draft& draft) {
   const auto& cluster = draft.scope.cluster;
@@ -211,6 +217,7 @@ std::vector<Stage> order_steps(Draft& draft) {
       position -= advance * std::ssize(cluster.services);
       if (step.is<UpdateService>() && is_late_job(cluster, step.name())) phase = Phase::late_jobs;
     }
+    if (is_unawaited_first_backup(step)) std::get<Phase>(key) = Phase::late_jobs;
     by_key[key].push_back(step);
   }
 

@@ -48,6 +48,7 @@ void add_details(const ServiceReport& line, StatusRow& row) {
   row.last_run = line.last_run;
   row.next_run = line.next_run;
   row.last_success = line.last_success;
+  row.last_backup = line.last_backup;
   row.restarts = line.restart_count;
 }
 
@@ -147,6 +148,8 @@ class StatusTable {
     } else {
       add(service.name, report_.find<ServiceReport>(service.name)).is_job = service.job.has_value();
     }
+    rows_.back().backup = service.backup;
+    rows_.back().backup_role = service.backup_role;
     add_outcomes(service.name, rows_.back());
     if (const auto* table = report_.find<RouteTableReport>(service.name); table && !table->held.empty()) {
       add_problem(service.name + " (routes)", "unhealthy",

@@ -24,6 +24,9 @@ struct StatusRow {
   std::string declaration = {};
   bool needs_deployment = false;  ///< `drift` has more than manual steps
 
+  std::string backup = {}, backup_role = {};  ///< see `Deployment::Service`
+  std::string last_backup = {};               ///< the time that a job with the role "first" has printed
+
   bool is_fine() const { return is_healthy && drift.empty() && failed_checks.empty(); }
 };
 

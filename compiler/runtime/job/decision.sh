@@ -5,7 +5,8 @@ import service/container/changes service/container/containers service/container/
 import service/container/settings service/inputs/inputs service/network/isolation service/volumes/data_guards
 import service/volumes/volumes
 
-job_action='' # the result of decide_job: keep, add, update or run
+job_action=''     # the result of decide_job: keep, add, update or run
+has_new_inputs='' # set by decide_job if a secret or a configuration file has changed
 
 # Checks the volumes of a job, and sets `abandoned`. Each run starts with new anonymous volumes.
 check_job_volumes() {
@@ -48,6 +49,7 @@ require_usable_external_data() {
 # Sets `job_action`, and `changes` to its reasons.
 decide_job() {
   forget_changes
+  has_new_inputs=''
   inspect_run
   if [[ $job == scheduled ]]; then
     require_timers
@@ -83,7 +85,9 @@ find_job_changes() {
   if ((${#changes[@]} == 0)) && ! find_local_image "$image" "$recorded_id" "$recorded_digest"; then
     add_change "image $image is missing"
   fi
-  find_input_changes || true
+  if find_input_changes; then
+    has_new_inputs=yes
+  fi
   find_timer_changes
   find_access_drift
   find_transience_changes
@@ -98,7 +102,7 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if is_guard_due; then
+  if is_guard_due || [[ -n $is_first_backup && -n $has_new_inputs ]]; then
     job_action=run
     return 0
   elif succeeded_at "$job_key"; then

@@ -5,8 +5,9 @@
 #   last          the result of the last run: CONTAINER_ID KEY RESULT DETAIL
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
+#   last-backup   the time of the latest backup, as the last successful run of a first backup has printed it
 #   interrupted   the ID of the last container that a shutdown has stopped
-import common/files common/messages common/paths host/ownership service/container/definition
+import common/files common/messages common/paths host/ownership job/guard service/container/definition
 import service/container/description service/container/image service/container/settings service/inputs/inputs
 
 # The settings that only the script of a job has.
@@ -16,9 +17,16 @@ calendar=()       # the OnCalendar values of a scheduled job
 backs_up=()       # the services of whose data it makes a backup
 restores=()       # the names of the volumes that it fills from a backup
 
+is_first_backup='' # set if its `backup_role` is "first"
+may_fail=''        # set if a deployment continues after a failed run
+
 job_directory=''   # see above
 job_key=''         # a hash of what the job does; a job without a schedule runs once for each key
 job_description='' # the contents for the file `definition`
+
+# Tests whether a success describes something outside the definition: the volumes of a guard, or the destination of a
+# first backup. Only the last run of such a job counts.
+is_success_temporary() { [[ -n $is_first_backup ]] || is_guard; }
 
 # Sets `job_directory`.
 locate_job() { job_directory=${path_of[jobs]/<service>/$service}; }

@@ -125,7 +125,7 @@ begin_job_changes() {
 
 deploy_job() {
   if [[ -n ${HERD_BOOT-} ]]; then
-    if [[ $job == once ]] && ! is_guard && ! succeeded_at "$job_key"; then
+    if [[ $job == once ]] && ! is_success_temporary && ! succeeded_at "$job_key"; then
       die "$failed" "job $service has not succeeded, and jobs do not run at boot"
     fi
     print_service_report ''
@@ -139,7 +139,7 @@ deploy_job() {
   decide_job
   log_action "$job_action"
   record_volumes rename
-  if is_guard && [[ $job_action == run ]]; then
+  if is_success_temporary && [[ $job_action == run ]]; then
     write_job_file succeeded '' # otherwise, an earlier success would excuse a failure of this run
   fi
   if [[ $job_action != keep ]]; then
@@ -151,7 +151,7 @@ deploy_job() {
       load_desired_state "$REPLY" # which keeps `job_key`
     fi
     run_job
-    conclude_run on_failure
+    conclude_deployed_run
   fi
   record_volume_contents
   print_service_report "$job_action"
@@ -167,7 +167,16 @@ await_earlier_run() {
     awaited_key=$run_key
   fi
   finish_run
-  if [[ $awaited_key == "$job_key" ]]; then
+  if [[ $awaited_key == "$job_key" && -z $is_first_backup ]]; then # that one may have new secrets
+    conclude_run on_failure
+  fi
+}
+
+# `herdc deploy` and the playbook check the state of each job at their end, which sets their exit status.
+conclude_deployed_run() {
+  if [[ ${last_run[result]} == failed && -n $may_fail && -n ${HERD_RELEASE-} && -n $report_fd ]]; then
+    log "failed ${last_run[detail]}; the deployment continues"
+  else
     conclude_run on_failure
   fi
 }
@@ -270,6 +279,7 @@ describe_job_state() {
   fi
   report_string last_run "${last_run[result]:+${last_run[detail]}}"
   report_string last_success "$(print_last_success)"
+  report_string last_backup "$(print_last_backup)"
   report_string next_run "$(print_next_run)"
   report_missing_images
   report_emptied_volumes

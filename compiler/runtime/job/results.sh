@@ -4,7 +4,7 @@
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
 import common/files common/waiting docker/containers host/inventory job/definition service/container/containers
-import service/container/description service/container/settings docker/flush docker/restarts
+import service/container/description service/container/settings docker/answers docker/flush docker/restarts
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -117,8 +117,18 @@ record_run() {
       write_job_file succeeded "$earlier$key $detail"
     fi
     write_job_file last-success "$detail"
+    if [[ -n $is_first_backup ]]; then
+      record_backup_time
+    fi
   fi
   write_job_file last "${last_run[id]} $key $result $detail"
+}
+
+# A first backup also succeeds if it finds an earlier backup, so only its output has the time of the latest one.
+record_backup_time() {
+  local lines
+  lines=$(container_lines 10 'backup-time [0-9]{1,11}' logs --tail 10 "${last_run[id]}") || lines=''
+  write_job_file last-backup "${lines:+$(format_time "@${lines##* }")}"
 }
 
 # record_failure ID KEY REASON
@@ -137,11 +147,22 @@ inherit_last_success() {
 
 # Prints the time and the age of the last success, if there was one.
 print_last_success() {
-  local time=${last_run[detail]} minutes
-  if [[ ${last_run[result]} != succeeded ]]; then
-    [[ -r $job_directory/last-success ]] || return 0
-    time=$(<"$job_directory/last-success")
+  if [[ ${last_run[result]} == succeeded ]]; then
+    print_with_age "${last_run[detail]}"
+  elif [[ -r $job_directory/last-success ]]; then
+    print_with_age "$(<"$job_directory/last-success")"
   fi
+}
+
+print_last_backup() {
+  [[ -r $job_directory/last-backup ]] || return 0
+  print_with_age "$(<"$job_directory/last-backup")"
+}
+
+# print_with_age TIME: prints nothing for an empty one.
+print_with_age() {
+  local time=$1 minutes
+  [[ -n $time ]] || return 0
   seconds_since "$time"
   minutes=$((REPLY / 60))
   if ((minutes < 120)); then

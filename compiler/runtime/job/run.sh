@@ -2,8 +2,9 @@
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
 import host/removal job/contents job/definition job/inputs job/results service/container/containers
-import service/container/definition service/container/lock service/container/settings service/inputs/secrets
-import service/network/isolation service/volumes/data_guards service/create service/gate service/health
+import service/container/definition service/container/lock service/container/options service/container/settings
+import service/inputs/secrets service/network/isolation service/volumes/data_guards service/create service/gate
+import service/health
 
 run_lock='' # the file descriptor of the lock that is held during a run
 
@@ -47,7 +48,7 @@ create_job_container() {
 # Runs the job, or completes a run that has lost its script, and records the result.
 run_job() {
   local status=0
-  local -a run_flags=()
+  local -a run_flags=("${restore_flags[@]}")
   if [[ $run_state == running ]]; then
     announce_running
   else

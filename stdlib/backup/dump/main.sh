@@ -6,7 +6,7 @@
 #   main.sh backup [--start-over]     Back up a dump, and delete the expired backups. --start-over accepts that the
 #                                     server has lost its tables, that a restore has failed, or that the earlier
 #                                     backups are gone.
-#   main.sh first                     Do that unless there is a backup
+#   main.sh first                     Do that unless there is a backup, and fail unless the destination is writable
 #   main.sh test [SERVER_FLAG...]     Load the latest backup into a temporary server
 #   main.sh restore [ID] [--replace]  Load a backup into the server, which must have no tables without --replace
 #   main.sh recover [SERVER_FLAG...]  Load the latest backup into the volumes of the server, which must be empty

@@ -110,7 +110,10 @@ assert_rotated get_page_with_ca
 
 log "the secrets with which the services log in elsewhere"
 serve_only new
-rotate s3 s3-ca deploy node
+cp "$WORK"/new/{s3-ca,deploy,node} "$home/secrets/"
+refused "The deployment is complete" herdc deploy --yes --wait 300 # with the old key for S3
+assert_output {single-first-backup,member-first-backup,copy-first}": its state is \`failed\`"
+rotate s3
 assert_archives single
 assert_archives member
 for job in single-backup member-backup copy; do expect 0 workstation herdc run "$job"; done

@@ -124,8 +124,7 @@ expect 0 workstation herdc run db-test-restore
 expect 0 workstation herdc run cache-backup
 expect 0 workstation herdc run cache-backup-test
 expect 0 workstation herdc status
-assert_matches '^ops100 +db-backup +succeeded '
-assert_matches '^ops100 +db-backup .* ago'
+assert_matches '^ops100 +db-backup .* ago.* ago'
 sql "$(primary)" "INSERT INTO load VALUES (-1)"
 rows=$(sql "$(primary)" 'TABLE load ORDER BY 1') time=$(sql "$(primary)" 'SELECT now()')
 sql "$(primary)" 'DELETE FROM load'

@@ -48,6 +48,8 @@ json::Value to_json(const StatusRow& row) {
                    {"last_success", or_null(row.last_success)},
                    {"next_run", or_null(row.next_run)}});
   }
+  if (!row.backup.empty()) object.insert({{"backup", row.backup}, {"backup_role", row.backup_role}});
+  if (!row.last_backup.empty()) object["last_backup"] = row.last_backup;
   if (const auto restarts = parse_integer(row.restarts)) object["restarts"] = *restarts;
   return object;
 }
@@ -353,20 +355,22 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     out_ << json::write(json::Value::Object{{"version", 1}, {"services", std::move(services)}});
     return;
   }
-  const auto merged = merge_unexamined(rows, addresses_);
+  const auto listed = without_backup_jobs(rows);
+  const auto merged = merge_unexamined(listed, addresses_);
   const auto lines = lay_out(status_table(merged), status_width);
   for (std::size_t i = 0; i < lines.size(); ++i) {
     write(out_, lines[i], i == 0 || merged[i - 1].is_fine() ? "" : yellow);
   }
 
   Table runs = {{"HOST", "JOB", "LAST RUN", "LAST SUCCESS", "NEXT RUN"}};
-  for (const auto& row : rows) {
+  for (const auto& row : listed) {
     if (row.is_job) runs.push_back({row.host, row.service, row.last_run, row.last_success, row.next_run});
   }
   const auto write_table = [&](Table table, std::string_view color = "") {
     if (table.size() > 1) write(out_, "\n" + join(lay_out(std::move(table), status_width), "\n"), color);
   };
   write_table(std::move(runs));
+  write_table(backups_table(rows));
   write_table(usage_table(rows));
   write_table(unreferenced_table(rows), yellow);
   write_table(warnings_table(rows), yellow);

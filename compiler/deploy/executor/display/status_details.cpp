@@ -35,6 +35,11 @@ json::Value::Object check_as_json(const CheckReport& check) {
   return {{"name", check.name}, {"subject", check.subject}, {"message", check.summary}};
 }
 
+/// Returns the time of the last success of a job, or its failure if the last run has failed.
+std::string describe_last_run(const StatusRow& job) {
+  return job.health == "failed" ? "failed " + job.last_run : job.last_success;
+}
+
 }  // namespace
 
 std::string format_bytes(std::int64_t bytes) {
@@ -43,6 +48,27 @@ std::string format_bytes(std::int64_t bytes) {
   std::size_t unit = 0;
   for (; amount >= 1024 && unit + 1 < units.size(); ++unit) amount /= 1024;
   return replace_all(fmt::format("{:.1f}", amount), ".0", "") + units.at(unit);
+}
+
+Table backups_table(const std::vector<StatusRow>& rows) {
+  Table table = {{"HOST", "BACKUP", "LAST SUCCESS", "LAST RESTORE TEST", "NEXT RUN"}};
+  for (const auto& backup : rows) {
+    if (backup.backup_role != "backup") continue;
+    auto last_success = backup.last_success;
+    std::string last_test;
+    for (const auto& job : rows) {
+      if (job.backup != backup.service) continue;
+      last_success = std::max(last_success, job.last_backup);  // both start with "YYYY-MM-DD hh:mm:ss UTC"
+      if (job.backup_role == "test") last_test = describe_last_run(job);
+    }
+    table.push_back({backup.host, backup.service, last_success, last_test, backup.next_run});
+  }
+  return table;
+}
+
+std::vector<StatusRow> without_backup_jobs(std::vector<StatusRow> rows) {
+  std::erase_if(rows, [](const StatusRow& row) { return !row.backup.empty() && row.is_fine(); });
+  return rows;
 }
 
 Table failed_checks_table(const std::vector<StatusRow>& rows) {

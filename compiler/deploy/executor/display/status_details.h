@@ -4,17 +4,21 @@
 #include "compiler/deploy/planner/status.h"
 #include "compiler/support/base/json.h"
 
-/// The results of the checks and the usage in the output of `herdc status`.
+/// The backups, the results of the checks and the usage in the output of `herdc status`.
 namespace herdc::deploy {
 
 /// Formats a size in the units of the language, such as "1.5GiB".
 std::string format_bytes(std::int64_t bytes);
 
 /// Each returns a table that has only its heading if no row has such details.
+Table backups_table(const std::vector<StatusRow>& rows);
 Table failed_checks_table(const std::vector<StatusRow>& rows);
 Table warnings_table(const std::vector<StatusRow>& rows);
 Table unreferenced_table(const std::vector<StatusRow>& rows);
 Table usage_table(const std::vector<StatusRow>& rows);
+
+/// Returns the rows without the jobs that `backups_table` covers. A job that is not fine keeps its row.
+std::vector<StatusRow> without_backup_jobs(std::vector<StatusRow> rows);
 
 /// Adds the members `failed_checks`, `warnings`, `unreferenced` and `usage` to the JSON object of a row,
 /// unless they would be empty.

@@ -234,6 +234,19 @@ class Mover {
                                              : Answer::failure("the restore was declined");
   }
 
+  /// Returns the option that lets a restore remove the locks of the previous hosts of the data, or none if
+  /// one of them may be working.
+  Words lost_hosts_option() const {
+    const auto& scope = rollout_.hosts.scope;
+    const auto may_be_working = [&](const std::string& host) {
+      return std::ranges::count(scope.cluster.hosts, host, &Deployment::Host::name) > 0 &&
+             !scope.absent.contains(host);
+    };
+    if (move_.from != move_.to && may_be_working(move_.from)) return {};
+    if (std::ranges::any_of(move_.lost_hosts, may_be_working)) return {};
+    return {"--lost-hosts=" + join({move_.lost_hosts.begin(), move_.lost_hosts.end()}, ",")};
+  }
+
   Answer restore() {
     std::set<const Deployment::Service*> jobs;  // one may fill several volumes
     for (auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
@@ -243,7 +256,7 @@ class Mover {
     for (const auto* job : jobs) {
       show("restoring the backup with job " + job->name);
       may_have_claimed_ = true;
-      if (auto answer = restoring_host().run_job({job->name}); !answer.ok()) {
+      if (auto answer = restoring_host(lost_hosts_option()).run_job({job->name}); !answer.ok()) {
         return as_failure(answer, "an earlier restore is still running");
       }
     }

@@ -102,7 +102,7 @@ names              service     /var/lib/herd/hosts/<service>                    
 mounted_names      service     /var/lib/herd/mounted-hosts/<service>                    The copy of it that the container mounts.
 roll               service     /var/lib/herd/roll/<service>                             The state of a rolling update.
 jobs               data        /var/lib/herd/jobs/<service>{,/succeeded}                The definitions of a job that have succeeded.
-job_state          service     /var/lib/herd/jobs/<service>/{definition,last,last-success,interrupted}  Its deployed definition and its last results.
+job_state          service     /var/lib/herd/jobs/<service>/{definition,last,last-backup,last-success,interrupted}  Its deployed definition and its last results.
 logs               deployment  /var/lib/herd/logs/<deployment>/                         The [logs of removed containers](scripts.md#kept-logs), in a directory for each service.
 
 # Volumes

@@ -5,6 +5,32 @@
 # shellcheck disable=all # it confuses the locals of different modules, so each is checked alone
 import common docker host service
 
+# ==== job/guard.sh ====================================================================================================
+# A job with `guards`, which decides whether the services may start on some volumes. The standard library uses one to
+# refuse an empty volume that has backups, and to give the backups to the current copy of the data.
+#
+# Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
+
+is_guard() { ((${#guarded_volumes[@]} > 0)); }
+
+# Returns in REPLY the further argument of this run: --claim after a move, or --init if --init-volume names a guarded
+# volume. Fails if there is none.
+find_guard_argument() {
+  local name
+  is_guard || return 1
+  if [[ -n ${options[claim]} ]]; then
+    REPLY=--claim
+    return 0
+  fi
+  for name in "${guarded_volumes[@]}"; do
+    if is_given_up "$name"; then
+      REPLY=--init
+      return 0
+    fi
+  done
+  return 1
+}
+
 # ==== job/definition.sh ===============================================================================================
 # What identifies a job, and its files in /var/lib/herd/jobs/NAME:
 #
@@ -12,6 +38,7 @@ import common docker host service
 #   last          the result of the last run: CONTAINER_ID KEY RESULT DETAIL
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
+#   last-backup   the time of the latest backup, as the last successful run of a first backup has printed it
 #   interrupted   the ID of the last container that a shutdown has stopped
 
 # The settings that only the script of a job has.
@@ -21,9 +48,16 @@ calendar=()       # the OnCalendar values of a scheduled job
 backs_up=()       # the services of whose data it makes a backup
 restores=()       # the names of the volumes that it fills from a backup
 
+is_first_backup='' # set if its `backup_role` is "first"
+may_fail=''        # set if a deployment continues after a failed run
+
 job_directory=''   # see above
 job_key=''         # a hash of what the job does; a job without a schedule runs once for each key
 job_description='' # the contents for the file `definition`
+
+# Tests whether a success describes something outside the definition: the volumes of a guard, or the destination of a
+# first backup. Only the last run of such a job counts.
+is_success_temporary() { [[ -n $is_first_backup ]] || is_guard; }
 
 # Sets `job_directory`.
 locate_job() { job_directory=${path_of[jobs]/<service>/$service}; }
@@ -180,8 +214,18 @@ record_run() {
       write_job_file succeeded "$earlier$key $detail"
     fi
     write_job_file last-success "$detail"
+    if [[ -n $is_first_backup ]]; then
+      record_backup_time
+    fi
   fi
   write_job_file last "${last_run[id]} $key $result $detail"
+}
+
+# A first backup also succeeds if it finds an earlier backup, so only its output has the time of the latest one.
+record_backup_time() {
+  local lines
+  lines=$(container_lines 10 'backup-time [0-9]{1,11}' logs --tail 10 "${last_run[id]}") || lines=''
+  write_job_file last-backup "${lines:+$(format_time "@${lines##* }")}"
 }
 
 # record_failure ID KEY REASON
@@ -200,11 +244,22 @@ inherit_last_success() {
 
 # Prints the time and the age of the last success, if there was one.
 print_last_success() {
-  local time=${last_run[detail]} minutes
-  if [[ ${last_run[result]} != succeeded ]]; then
-    [[ -r $job_directory/last-success ]] || return 0
-    time=$(<"$job_directory/last-success")
+  if [[ ${last_run[result]} == succeeded ]]; then
+    print_with_age "${last_run[detail]}"
+  elif [[ -r $job_directory/last-success ]]; then
+    print_with_age "$(<"$job_directory/last-success")"
   fi
+}
+
+print_last_backup() {
+  [[ -r $job_directory/last-backup ]] || return 0
+  print_with_age "$(<"$job_directory/last-backup")"
+}
+
+# print_with_age TIME: prints nothing for an empty one.
+print_with_age() {
+  local time=$1 minutes
+  [[ -n $time ]] || return 0
   seconds_since "$time"
   minutes=$((REPLY / 60))
   if ((minutes < 120)); then
@@ -306,32 +361,6 @@ verify_restore() {
       restart_record "$storage"
     fi
   done
-}
-
-# ==== job/guard.sh ====================================================================================================
-# A job with `guards`, which decides whether the services may start on some volumes. The standard library uses one to
-# refuse an empty volume that has backups, and to give the backups to the current copy of the data.
-#
-# Its success describes the volumes as they were, so it runs again after each change of the job, and on request.
-
-is_guard() { ((${#guarded_volumes[@]} > 0)); }
-
-# Returns in REPLY the further argument of this run: --claim after a move, or --init if --init-volume names a guarded
-# volume. Fails if there is none.
-find_guard_argument() {
-  local name
-  is_guard || return 1
-  if [[ -n ${options[claim]} ]]; then
-    REPLY=--claim
-    return 0
-  fi
-  for name in "${guarded_volumes[@]}"; do
-    if is_given_up "$name"; then
-      REPLY=--init
-      return 0
-    fi
-  done
-  return 1
 }
 
 # ==== job/timer.sh ====================================================================================================
@@ -476,7 +505,8 @@ was_due_since() {
 # ==== job/decision.sh =================================================================================================
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
 
-job_action='' # the result of decide_job: keep, add, update or run
+job_action=''     # the result of decide_job: keep, add, update or run
+has_new_inputs='' # set by decide_job if a secret or a configuration file has changed
 
 # Checks the volumes of a job, and sets `abandoned`. Each run starts with new anonymous volumes.
 check_job_volumes() {
@@ -519,6 +549,7 @@ require_usable_external_data() {
 # Sets `job_action`, and `changes` to its reasons.
 decide_job() {
   forget_changes
+  has_new_inputs=''
   inspect_run
   if [[ $job == scheduled ]]; then
     require_timers
@@ -554,7 +585,9 @@ find_job_changes() {
   if ((${#changes[@]} == 0)) && ! find_local_image "$image" "$recorded_id" "$recorded_digest"; then
     add_change "image $image is missing"
   fi
-  find_input_changes || true
+  if find_input_changes; then
+    has_new_inputs=yes
+  fi
   find_timer_changes
   find_access_drift
   find_transience_changes
@@ -569,7 +602,7 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if is_guard_due; then
+  if is_guard_due || [[ -n $is_first_backup && -n $has_new_inputs ]]; then
     job_action=run
     return 0
   elif succeeded_at "$job_key"; then
@@ -760,7 +793,7 @@ create_job_container() {
 # Runs the job, or completes a run that has lost its script, and records the result.
 run_job() {
   local status=0
-  local -a run_flags=()
+  local -a run_flags=("${restore_flags[@]}")
   if [[ $run_state == running ]]; then
     announce_running
   else
@@ -961,7 +994,7 @@ begin_job_changes() {
 
 deploy_job() {
   if [[ -n ${HERD_BOOT-} ]]; then
-    if [[ $job == once ]] && ! is_guard && ! succeeded_at "$job_key"; then
+    if [[ $job == once ]] && ! is_success_temporary && ! succeeded_at "$job_key"; then
       die "$failed" "job $service has not succeeded, and jobs do not run at boot"
     fi
     print_service_report ''
@@ -975,7 +1008,7 @@ deploy_job() {
   decide_job
   log_action "$job_action"
   record_volumes rename
-  if is_guard && [[ $job_action == run ]]; then
+  if is_success_temporary && [[ $job_action == run ]]; then
     write_job_file succeeded '' # otherwise, an earlier success would excuse a failure of this run
   fi
   if [[ $job_action != keep ]]; then
@@ -987,7 +1020,7 @@ deploy_job() {
       load_desired_state "$REPLY" # which keeps `job_key`
     fi
     run_job
-    conclude_run on_failure
+    conclude_deployed_run
   fi
   record_volume_contents
   print_service_report "$job_action"
@@ -1003,7 +1036,16 @@ await_earlier_run() {
     awaited_key=$run_key
   fi
   finish_run
-  if [[ $awaited_key == "$job_key" ]]; then
+  if [[ $awaited_key == "$job_key" && -z $is_first_backup ]]; then # that one may have new secrets
+    conclude_run on_failure
+  fi
+}
+
+# `herdc deploy` and the playbook check the state of each job at their end, which sets their exit status.
+conclude_deployed_run() {
+  if [[ ${last_run[result]} == failed && -n $may_fail && -n ${HERD_RELEASE-} && -n $report_fd ]]; then
+    log "failed ${last_run[detail]}; the deployment continues"
+  else
     conclude_run on_failure
   fi
 }
@@ -1106,6 +1148,7 @@ describe_job_state() {
   fi
   report_string last_run "${last_run[result]:+${last_run[detail]}}"
   report_string last_success "$(print_last_success)"
+  report_string last_backup "$(print_last_backup)"
   report_string next_run "$(print_next_run)"
   report_missing_images
   report_emptied_volumes

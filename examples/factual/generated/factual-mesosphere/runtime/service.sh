@@ -420,6 +420,7 @@ find_predecessors() {
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
+#   --lost-hosts=A,B     Promise a restore that no previous host of its data is working, and name those that are known.
 
 declare -gA options=(
   # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
@@ -452,6 +453,7 @@ restored_storage=()     # from --restoring
 hidden_storage=()       # from --hide
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
+restore_flags=()        # from --lost-hosts
 further_args=()         # the words after `--`
 mode_option=''          # the option that has selected the mode
 
@@ -519,6 +521,7 @@ parse_option() {
     --restoring=?*) restored_storage+=("$value") ;;
     --hide=/*) hidden_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
+    --lost-hosts=*) restore_flags=("--env=HERD_LOST_HOSTS=$value") ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
     --kill) options[kill]=yes ;;

@@ -3,7 +3,7 @@
 #
 #   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete
 #                                       expired backups. Then fail if there was no earlier backup.
-#   postgres-backup first [OPTION...]   Do the same, but expect no earlier backup
+#   postgres-backup first [OPTION...]   Do the same, but expect no earlier backup, and print the time of the new one
 #   postgres-backup fallback            Run `backup` unless the first member responds, whose host has the usual job
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
@@ -75,6 +75,7 @@ back_up() { # [OPTION...]
 start_backups() { # [OPTION...]
   open_stanza
   back_up "$@"
+  echo "backup-time $(date +%s)"
 }
 
 # A new backup would hide that the destination loses its files. It is still made, because the database has no other.

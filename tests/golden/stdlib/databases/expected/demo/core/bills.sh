@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:02225830de173ca5b850a70e2d66d983
+    registry.example.com:5000/postgres:848c8cae4ecad27dba38bbb96670a65d
   )
   host_names=(
     ops1:10.0.0.1
