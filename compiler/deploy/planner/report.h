@@ -96,7 +96,7 @@ struct ServiceReport : Report {
   ReportedReference image;
   std::string restart_count;
   std::int64_t uptime_seconds = 0;  ///< of the container, after an update
-  std::string last_run, last_success, next_run;
+  std::string last_run, last_success, last_backup, next_run;
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;
   Strings blockers;

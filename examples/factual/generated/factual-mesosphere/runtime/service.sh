@@ -169,10 +169,6 @@ drift_check=() # its timeout in seconds, and then its command
 # Calls `run_check` for each entry of `checks`; see outcomes.sh.
 declared_checks() { :; }
 
-# Returns in REPLY how long a program gets to start or to reload before its first check. A longer `ready` would only
-# keep a healthy container waiting.
-first_check_delay() { REPLY=$((settle_seconds < 3 ? settle_seconds : 3)); }
-
 has_gate() { ((${#gate[@]} > 0)); }
 
 # set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.
@@ -415,7 +411,7 @@ find_predecessors() {
 #   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
 #   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
 #   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
-#   --lacks-quorum       Most members are down, so keep a new container that is not healthy, and exit with status 3.
+#   --lacks-quorum       Too many other members are down, so keep a new container that is unhealthy, and exit with 3.
 #   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --hide=PATH          Let --receive create the missing directories above PATH on the host for root only.
@@ -425,6 +421,7 @@ find_predecessors() {
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
+#   --lost-hosts=A,B     Promise a restore that no previous host of its data is working, and name those that are known.
 
 declare -gA options=(
   # The other modes are help, plan, status, describe, print, pull, surge, end_surge, execute, stop, leave,
@@ -458,6 +455,7 @@ restored_storage=()     # from --restoring
 hidden_storage=()       # from --hide
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
+restore_flags=()        # from --lost-hosts
 further_args=()         # the words after `--`
 mode_option=''          # the option that has selected the mode
 
@@ -525,6 +523,7 @@ parse_option() {
     --restoring=?*) restored_storage+=("$value") ;;
     --hide=/*) hidden_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
+    --lost-hosts=*) restore_flags=("--env=HERD_LOST_HOSTS=$value") ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
     --kill) options[kill]=yes ;;
@@ -4121,6 +4120,7 @@ readonly max_retry_seconds=10 # after this time, a `command` that has failed is 
 readonly default_check_timeout=30 default_check_retries=3 # those of Docker
 readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
+readonly max_check_delay=3 # a longer `ready` would only keep a healthy container waiting
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
@@ -4227,13 +4227,13 @@ command_timeout_of() {
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
 # is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
-# still calls healthy may only be waiting for an election. A request has no result of Docker.
+# still calls healthy may only be waiting for an election.
 is_broken() {
   local id=$1
   if is_crashing "$id"; then
     ! is_running "$id" || [[ $health != healthy ]]
   else
-    [[ $health == unhealthy && ${container[$id.health]} =~ ^(unhealthy|none)$ ]]
+    [[ $health == unhealthy && ${container[$id.health]} == unhealthy ]]
   fi
 }
 
@@ -4364,9 +4364,9 @@ has_settled() {
   ((REPLY > delay)) # both times are rounded down
 }
 
-# Returns in REPLY the result of first_check_delay, unless this run waits for less.
+# Returns in REPLY how long a program gets to start before its first check.
 settle_time() {
-  first_check_delay
+  REPLY=$((settle_seconds < max_check_delay ? settle_seconds : max_check_delay))
   REPLY=$((options[wait] < REPLY ? options[wait] : REPLY))
 }
 
@@ -4592,7 +4592,7 @@ enter_gate() {
   fi
 
   check_health "$id" 1
-  if is_broken "$id"; then
+  if is_broken "$id" || keeps_failing_requests "$id"; then
     is_repair=yes
   fi
   if has_gate; then
@@ -4600,6 +4600,12 @@ enter_gate() {
   elif [[ -z $is_repair ]] && is_waiting_for_peers; then
     postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
   fi
+}
+
+# keeps_failing_requests ID: Docker has no result for a check by request, so this tries for longer than an election.
+keeps_failing_requests() {
+  local id=$1 election_seconds=20
+  [[ $health == unhealthy ]] && request_check_of "$id" && ! wait_until "$election_seconds" passes_check "$id"
 }
 
 take_rolling_lock() {
@@ -5820,8 +5826,7 @@ reload_service() {
   send_reload_signal || return 2
 
   if ((${#config_verify[@]} == 0)); then
-    first_check_delay
-    sleep "$REPLY" # without a verification command, the process only has to keep running
+    sleep "$settle_seconds" # without a verification command, the process only has to keep running
     reinspect_container "$id" && is_running "$id" && [[ ${container[$id.started]} == "$started" ]] || return 1
   elif ! output=$(container_message "$command_seconds" exec "$service" "${config_verify[@]}"); then
     printf '%s\n' "$output" | hide_secrets | tail -n 10 | log_quoted
