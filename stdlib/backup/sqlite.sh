@@ -25,7 +25,7 @@ prepare_sandbox() {
   mkdir -p /scratch/{tmp,"$consistent","$verbatim"}
 }
 
-# sandboxed CAPABILITIES PROGRAM ARGUMENT...: runs a program in /scratch, without the variables and the locks of the job.
+# sandboxed CAPABILITIES PROGRAM ARGUMENT...: runs a program in /scratch, without the job's variables and locks.
 # It may read files with any permissions, and has the further capabilities, each of which follows a comma.
 sandboxed() {
   local capabilities=cap_dac_override$1
@@ -145,13 +145,16 @@ copy_databases() {
     ! is_excluded "/data${database#/volume}" "${arguments[@]}" || continue
     (copy_database "$database") # the end of the subshell releases its lock
     for file in "/data${database#/volume}"{,-journal,-wal,-shm}; do
-      [[ -d $file ]] || exclusions+=("--exclude=${file//[][*?\\]/\\&}")
+      if [[ ! -d $file ]]; then
+        exclusions+=("--exclude=${file//[][*?\\]/\\&}")
+      fi
     done
   done
 
   for flag in "${arguments[@]}"; do
-    if [[ $flag == --*exclude=* || $previous =~ ^(-e|--i?exclude)$ ]]; then
-      [[ $flag == --* ]] || patterns+=("$previous")
+    if [[ $previous =~ ^(-e|--i?exclude)$ ]]; then
+      patterns+=("$previous" "$flag")
+    elif [[ $flag == --*exclude=* ]]; then
       patterns+=("$flag")
     fi
     previous=$flag

@@ -2,7 +2,8 @@
 # shellcheck disable=SC2016 # the shell in the container expands the scripts
 
 log "a file that SQLite cannot copy is saved with its journal files"
-in_app 'rm -rf ./*; mkdir cache; { printf "SQLite format 3\0"; seq 5000000; } >upload; echo other >upload-wal' </dev/null
+in_app 'rm -rf ./*; mkdir cache; { printf "SQLite format 3\0"; seq 5000000; } >upload
+  echo other >upload-wal' </dev/null
 sql own.db 'CREATE TABLE names (name)' 'CREATE INDEX by_name ON names (name COLLATE nocase)' \
   'INSERT INTO names VALUES (1), (2)' '.dbconfig defensive off' 'PRAGMA writable_schema = on' \
   "UPDATE sqlite_schema SET sql = replace(sql, 'nocase', 'collation_of_the_app')" >/dev/null

@@ -1,7 +1,7 @@
 # Ten backups under a write load, in both journal modes.
 # shellcheck disable=SC2016 # the shell in the container expands the scripts
 
-# The journal mode of each database. The writer of the last one opens it for each transaction, so its WAL comes and goes.
+# The journal mode of each database. The writer of the last one opens it for each transaction, which deletes its WAL.
 declare -A modes=([rollback.db]=delete ['db/w[a]l *.db']=wal [reopened.db]=wal)
 committed() { in_app 'tail -n 1 "/tmp/${1##*/}.log"' "$1" </dev/null; } # DATABASE
 has_committed() { (($(committed "$1") > $2)); }                         # DATABASE ROWS
@@ -30,8 +30,8 @@ ids=()
 declare -A rows=() # those that were committed before a backup, by its number and the database
 for round in {0..9}; do
   for database in "${!modes[@]}"; do
-    wait_for 60 "a further write to $database" has_committed "$database" "${rows[$((round - 1)) $database]-0}"
-    rows[$round $database]=$(committed "$database")
+    wait_for 60 "a further write to $database" has_committed "$database" "${rows["$((round - 1)) $database"]-0}"
+    rows["$round $database"]=$(committed "$database")
   done
   back_up
   ids+=("$id")
@@ -48,7 +48,7 @@ for round in {0..9}; do
   restore "${ids[round]}"
   files=$(list_files)
   for database in "${!modes[@]}"; do
-    expected=${rows[$round $database]}
+    expected=${rows["$round $database"]}
     assert_equal "$database in backup $round" "ok $expected ${modes[$database]}" "$(sql "$database" \
       'PRAGMA integrity_check' "SELECT count(*) FROM rows WHERE rowid <= $expected" 'PRAGMA journal_mode' | xargs)"
   done
