@@ -5,7 +5,7 @@
 #                                 Back up /data, and delete the expired backups. --start-over accepts that the volume
 #                                 has become empty, or that the earlier backups are gone.
 #   restic-job first [FLAG...]    Do that unless there is a backup, and fail unless the destination is writable
-#   restic-job test               Restore the latest backup to /scratch, and verify its files and SQLite databases
+#   restic-job test               Restore the latest backup to /herd-work, and verify its files and SQLite databases
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
 #   restic-job restore --print-time
 #                                 Print the time of the latest backup
@@ -49,15 +49,15 @@ is_watched_by_host() { [[ -v HERD_EMPTIED_VOLUMES ]]; }
 # Prints the checksum of each manifest, in which Valkey and Redis 7 list the files of their log.
 describe_manifests() { find /data -maxdepth 2 -ignore_readdir_race -type f -name '*.aof.manifest' -exec cksum {} +; }
 
-# Copies the volume to /scratch/data. A rewrite of the log replaces its files, and could do so during every upload.
+# Copies the volume to /herd-work/data. A rewrite of the log replaces its files, and could do so during every upload.
 # While the manifest stays the same, the server only appends to the last file, and it accepts a truncated one.
 # Source: "Backing up AOF persistence" in https://valkey.io/topics/persistence/
 copy_between_rewrites() {
   local attempt before
   for ((attempt = 0; attempt < max_copy_attempts; ++attempt)); do
-    rm -rf /scratch/data
+    rm -rf /herd-work/data
     before=$(describe_manifests)
-    if cp --archive /data /scratch/ && [[ $(describe_manifests) == "$before" ]]; then
+    if cp --archive /data /herd-work/ && [[ $(describe_manifests) == "$before" ]]; then
       return 0
     fi
     echo "the copy is incomplete; trying again"
@@ -79,11 +79,11 @@ translate_patterns() {
 save_volume() { # FLAG...
   local volume=/data
   local -a flags=("$@" "--exclude=/data/$marker")
-  cd /scratch
+  cd /herd-work
   copy_databases flags
   if [[ -n $(describe_manifests) ]]; then
     copy_between_rewrites
-    translate_patterns flags /scratch/data
+    translate_patterns flags /herd-work/data
     volume=data
   fi
   save "${flags[@]}" "$volume"
@@ -107,7 +107,7 @@ restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --ve
 test_latest() {
   local id
   id=$(resolve_backup latest)
-  restore_to "$id" /scratch
+  restore_to "$id" /herd-work
   check_databases
 }
 
@@ -183,7 +183,7 @@ guard() { # [--claim|--init]
   fi
 }
 
-mkdir -p /scratch
+mkdir -p /herd-work
 # The container is kept after the run, and these files are not encrypted.
-trap 'rm -rf /scratch/{data,"$consistent","$verbatim"}' EXIT
+trap 'rm -rf /herd-work/{data,"$consistent","$verbatim"}' EXIT
 run_job "$@"

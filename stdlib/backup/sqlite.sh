@@ -3,12 +3,14 @@
 # SQLite databases in a backup of files. Their live files are left out of the snapshot's /data, and a restore puts the
 # copies in these directories of the snapshot in their place:
 #
-#   /herd-consistent/volume   The copies that SQLite has made. They have no journal files.
-#   /herd-verbatim/volume     The files that SQLite cannot copy, with their journal files.
+#   /herd-consistent/herd-files   The copies that SQLite has made. They have no journal files.
+#   /herd-verbatim/herd-files     The files that are idle, or that SQLite cannot copy, with their journal files.
 #
-# The service controls these files, so every program that opens them runs as `nobody` with /scratch as its root. It
-# sees neither the secrets nor the repository. The volume is read-only at /scratch/volume, so SQLite can neither create
-# a journal file there nor change the owner of one.
+# All directories have the prefix `herd-`, because a pattern such as `--exclude=work` matches any part of a path.
+#
+# The service controls these files, so every program that opens them runs as `nobody` with /herd-work as its root. It
+# sees neither the secrets nor the repository. The volume is read-only at /herd-work/herd-files, so SQLite can neither
+# create a journal file there nor change the owner of one.
 
 readonly consistent=herd-consistent verbatim=herd-verbatim
 readonly journal_suffixes=(-journal -wal -shm)
@@ -21,15 +23,15 @@ readonly nobody=65534
 prepare_sandbox() {
   local -a files=(/usr/bin/{cp,rm,sqlite3})
   mapfile -t -O "${#files[@]}" files < <(ldd "${files[@]}" | grep -oP '/\S+(?= \()' | sort --unique)
-  cp --parents --dereference "${files[@]}" /scratch
-  mkdir -p /scratch/{tmp,"$consistent","$verbatim"}
+  cp --parents --dereference "${files[@]}" /herd-work
+  mkdir -p /herd-work/{tmp,"$consistent","$verbatim"}
 }
 
-# sandboxed CAPABILITIES PROGRAM ARGUMENT...: runs a program in /scratch, without the job's variables and locks.
+# sandboxed CAPABILITIES PROGRAM ARGUMENT...: runs a program in /herd-work, without the job's variables and locks.
 # It may read files with any permissions, and has the further capabilities, each of which follows a comma.
 sandboxed() {
   local capabilities=cap_dac_override$1
-  env --ignore-environment HOME=/nonexistent /usr/sbin/capsh --chroot=/scratch --keep=1 --groups= --gid="$nobody" \
+  env --ignore-environment HOME=/nonexistent /usr/sbin/capsh --chroot=/herd-work --keep=1 --groups= --gid="$nobody" \
     --uid="$nobody" --caps="$capabilities=eip" --addamb="$capabilities" --no-new-privs --shell="/usr/bin/$2" -- \
     "${@:3}" </dev/null 8<&- 9>&-
 }
@@ -46,7 +48,7 @@ find_databases() {
   while IFS= read -r -d '' file; do
     # The header ends with a null byte. The file may have been deleted.
     if IFS= read -r -d '' -n 16 header 2>/dev/null <"/data/$file" && [[ $header == 'SQLite format 3' ]]; then
-      printf '/volume/%s\0' "$file"
+      printf '/herd-files/%s\0' "$file"
     fi
   done < <(find /data -ignore_readdir_race -path "/data/$marker" -prune -o -type f -size +15c -printf '%P\0')
 }
@@ -56,7 +58,7 @@ find_live_files() { # DATABASE
   local file
   live_files=()
   for file in "$1" "${journal_suffixes[@]/#/"$1"}"; do
-    if [[ -f /scratch$file ]]; then
+    if [[ -f /herd-work$file ]]; then
       live_files+=("$file")
     fi
   done
@@ -64,7 +66,7 @@ find_live_files() { # DATABASE
 
 describe_live_files() { # DATABASE
   find_live_files "$1"
-  stat --format='%n %i %s %z' -- "${live_files[@]/#//scratch}" 2>/dev/null
+  stat --format='%n %i %s %z' -- "${live_files[@]/#//herd-work}" 2>/dev/null
 }
 
 # Takes SQLite's shared lock on the database on the standard input if it is in WAL mode. The lock lasts while that file
@@ -83,7 +85,7 @@ keep_journal_files() {
 copy_with_sqlite() { # DATABASE
   # The empty file keeps the owner and the mode. The link avoids quoting its name for SQLite.
   copy_files --attributes-only "$1" "/$consistent" &&
-    ln --symbolic --force --no-target-directory "/$consistent$1" /scratch/copy &&
+    ln --symbolic --force --no-target-directory "/$consistent$1" /herd-work/copy &&
     run_sqlite "$1" ".timeout $busy_milliseconds" BEGIN 'PRAGMA schema_version' '.backup /copy' >/dev/null
 }
 
@@ -99,13 +101,27 @@ copy_unchanged() { # DATABASE
 
 discard_copy() { sandboxed '' rm --force -- "$1" "${journal_suffixes[@]/#/"$1"}"; } # PATH
 
+# Replaces SQLite's copy with the file's own bytes, if it has no journal files and has not changed since BEFORE. SQLite
+# rewrites the header of a copy, which would break the checksum of an upload.
+keep_bytes_if_idle() { # DATABASE BEFORE
+  find_live_files "$1"
+  ((${#live_files[@]} == 1)) && [[ $(describe_live_files "$1") == "$2" ]] || return 0
+  if copy_unchanged "$1" && [[ $(describe_live_files "$1") == "$2" ]]; then
+    discard_copy "/$consistent$1"
+  else
+    discard_copy "/$verbatim$1"
+  fi
+}
+
 # Copies a database unless it has been deleted, or exits.
 copy_database() { # DATABASE
-  local attempt error='' name=${1#/volume/}
+  local attempt before error='' name=${1#/herd-files/}
   for ((attempt = 0; attempt < max_database_attempts; ++attempt)); do
     [[ -f /data/$name ]] || return 0
     { exec 8<"/data/$name" && keep_journal_files <&8; } || continue
+    before=$(describe_live_files "$1") || continue
     if error=$(copy_with_sqlite "$1" 2>&1); then
+      keep_bytes_if_idle "$1" "$before"
       return 0
     fi
     discard_copy "/$consistent$1"
@@ -132,19 +148,20 @@ is_excluded() { # PATH FLAG...
 }
 
 # copy_databases ARRAY_NAME: copies the databases of the volume. Appends the arguments that replace their live files
-# with the copies to an array with the flags of `restic backup`, which must run in /scratch.
+# with the copies to an array with the flags of `restic backup`, which must run in /herd-work.
 copy_databases() {
   local -n arguments=$1
   local database file flag previous=''
   local -a databases live_files exclusions=() patterns=()
   mapfile -d '' databases < <(find_databases)
   ((${#databases[@]} > 0)) || return 0
-  [[ -d /scratch/volume ]] || die "the volume has a SQLite database, so the job must also mount it at /scratch/volume"
+  [[ -d /herd-work/herd-files ]] ||
+    die "the volume has a SQLite database, so the job must also mount it at /herd-work/herd-files"
   prepare_sandbox
   for database in "${databases[@]}"; do
-    ! is_excluded "/data${database#/volume}" "${arguments[@]}" || continue
+    ! is_excluded "/data${database#/herd-files}" "${arguments[@]}" || continue
     (copy_database "$database") # the end of the subshell releases its lock
-    for file in "/data${database#/volume}"{,-journal,-wal,-shm}; do
+    for file in "/data${database#/herd-files}"{,-journal,-wal,-shm}; do
       if [[ ! -d $file ]]; then
         exclusions+=("--exclude=${file//[][*?\\]/\\&}")
       fi
@@ -159,34 +176,46 @@ copy_databases() {
     fi
     previous=$flag
   done
-  translate_patterns patterns '/scratch/herd-*/volume'
+  translate_patterns patterns '/herd-work/herd-*/herd-files'
   arguments+=("${patterns[@]}" "${exclusions[@]}" "$consistent" "$verbatim")
 }
 
 # --- Restores ---
 
-# Checks the copies that SQLite has made, which must have been restored to /scratch. Exits if one is damaged.
+# Checks the databases that have been restored to /herd-work. Exits if one is damaged.
 check_databases() {
-  local file name result
-  [[ -d /scratch/$consistent/volume ]] || return 0
+  local directory name
+  [[ -d /herd-work/$consistent ]] || return 0
   prepare_sandbox
-  while IFS= read -r -d '' name; do
-    file=/$consistent/volume/$name
-    result=$(run_sqlite "$file" 'PRAGMA integrity_check' 2>&1) || true
-    if [[ $result == ok ]]; then
-      echo "${name@Q} has passed SQLite's integrity check"
-    elif [[ $result =~ ^(Parse\ e|E)rror.*(no\ such|unknown)\ (collation|function|module|tokenizer) ]]; then
-      echo "${name@Q} cannot be checked without the extensions of its application: $result"
-    else
-      die "the backup of ${name@Q} fails SQLite's integrity check: $result"
-    fi
-  done < <(find "/scratch/$consistent/volume" -type f -printf '%P\0' | sort --zero-terminated)
+  for directory in "$consistent" "$verbatim"; do
+    [[ -d /herd-work/$directory/herd-files ]] || continue
+    while IFS= read -r -d '' name; do
+      if [[ $directory == "$consistent" ]] || is_database "/$directory/herd-files/$name"; then
+        check_database "/$directory/herd-files/$name" "$name"
+      fi
+    done < <(find "/herd-work/$directory/herd-files" -type f -printf '%P\0' | sort --zero-terminated)
+  done
+}
+
+# Fails for a journal file, and for an upload that only looks like a database.
+is_database() { [[ -s /herd-work$1 ]] && run_sqlite "$1" 'PRAGMA schema_version' &>/dev/null; } # FILE
+
+check_database() { # FILE NAME
+  local name=$2 result
+  result=$(run_sqlite "$1" 'PRAGMA integrity_check' 2>&1) || true
+  if [[ $result == ok ]]; then
+    echo "${name@Q} has passed SQLite's integrity check"
+  elif [[ $result =~ ^(Parse\ e|E)rror.*(no\ such|unknown)\ (collation|function|module|tokenizer) ]]; then
+    echo "${name@Q} cannot be checked without the extensions of its application: $result"
+  else
+    die "the backup of ${name@Q} fails SQLite's integrity check: $result"
+  fi
 }
 
 # Moves the copies in a restored snapshot to its `data`.
 put_databases_in_place() { # DIRECTORY
   local copies name parent
-  for copies in "$1"/{"$consistent","$verbatim"}/volume; do
+  for copies in "$1"/{"$consistent","$verbatim"}/herd-files; do
     [[ -d $copies && ! -L $copies ]] || continue
     while IFS= read -r -d '' name; do
       parent=$1/data/$name

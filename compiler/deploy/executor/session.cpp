@@ -198,7 +198,9 @@ class Session {
     for (const auto& step : plan_.stages | std::views::join) {
       const auto* change = step.as<SwitchData>();
       if (change == nullptr || !change->move.is_restore()) continue;
-      for (const auto& host : change->move.lost_hosts) {
+      // If no host that answers knows where the data was, it can have been on any that does not.
+      const auto hosts = change->move.lost_hosts.empty() ? scope_.unretired : change->move.lost_hosts;
+      for (const auto& host : hosts) {
         if (scope_.unretired.erase(host) == 0) continue;
         plan_.notes.push_back(
             host + ": later deployments fail until it answers, or you delete it from `hosts` and `retired`");

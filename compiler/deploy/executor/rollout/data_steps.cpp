@@ -244,6 +244,10 @@ class Mover {
     };
     if (move_.from != move_.to && may_be_working(move_.from)) return {};
     if (std::ranges::any_of(move_.lost_hosts, may_be_working)) return {};
+    const auto is_excluded = [&](const auto& host) {
+      return may_be_working(host.name) && !scope.hosts.contains(host.name);
+    };
+    if (move_.lost_hosts.empty() && std::ranges::any_of(scope.cluster.hosts, is_excluded)) return {};
     return {"--lost-hosts=" + join({move_.lost_hosts.begin(), move_.lost_hosts.end()}, ",")};
   }
 
