@@ -23,7 +23,7 @@ pygments.lexers.LEXERS["HerdLexer"] = ("herd_lexer", "herd", ("herd",), ("*.herd
 LEXERS = {"layers": "text"}
 
 # Titles for the tags of code blocks, which tests/cli/docs.py describes. Any other tag is a file name.
-TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "On the host",
+TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "",
           "repository": "In the herdc repository", "fails": "", "prelude": ""}
 
 # The pages of the blocks, and a row of their tables whose field has a name such as `stop_timeout`.

@@ -33,7 +33,7 @@ struct FakeRollout : remote::Transport {
     const bool has_crashed = call == crashed && std::ranges::count(calls, call) >= crash_at &&
                              Clock::now() - updated_at >= crash_delay;
     std::string lines;
-    for (const auto& name : call.starts_with("probe@") ? Words{"edge", "web"} : Words{""}) {
+    for (const auto& name : call.starts_with("probe@") ? Words{"db", "edge", "web"} : Words{""}) {
       lines += fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, )"
                            R"("restart_count": "{}", "uptime_seconds": "{}"}})",
                            name, has_crashed ? "1" : "", uptime_seconds);
