@@ -74,15 +74,15 @@ shop
 │  │    because: the *vendor* has <no> packages (cluster.herd:14, until 2999-01-01)
 │  └─ built on {DEBIAN}
 │        digest: {DIGESTS[DEBIAN]}
-│        verdict: not recorded
+│        origin: not recorded
 │        publisher: trusted
 ├─ has a build stage on {GOLANG}
 │     digest: {DIGESTS[GOLANG]}
-│     verdict: dockerfile
+│     origin: dockerfile
 │     publisher: trusted
 ├─ copies files from {TOOLS}
 │     digest: {DIGESTS[TOOLS]}
-│     verdict: dockerfile
+│     origin: dockerfile
 │     source: https://example.com/tools/Dockerfile
 └─ has an unused stage that needs {DEBIAN} (see above)
 """)

@@ -213,7 +213,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         result = self.herdc("plan", "--format=markdown")
         self.assert_code(result, 0)
         shown, _, folded = result.out.partition("<details>")
-        self.assertIn("```text\nreplace (rolling)  service zookeeper on ops1, ops2 and ops3\n", shown)
+        self.assertIn("```text\nreplace (rolling) service zookeeper on ops1, ops2 and ops3\n", shown)
         self.assertIn("memory: 1g -> 1536m", shown)
         self.assertNotIn("host setup unchanged", shown)
         self.assertIn(self.herdc("plan", "--verbose").out.partition("\n\n")[2], folded)
@@ -310,7 +310,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertIn(("keep", "ops", "start order"), self.change(", after = [web]", ""))
         self.edit(("5s", "6s"))
         result = self.herdc("plan")
-        self.assertIn("only the scripts of service web change; unchanged: ", result.out, str(result))
+        self.assertIn("only ansible/cluster.d/web.json and the scripts of service web change; ", result.out)
 
     def test_a_service_on_some_machines(self):
         """The services and start order of the other hosts are unchanged."""

@@ -59,7 +59,7 @@ class Brief(Case):
     def test_a_small_edit_is_not_lost_in_a_large_one(self):
         self.edit("factual", FOUR_AGENTS, ("[lan.subnet]", '["10.0.0.0/8"]'), ("memory = 2GiB", "memory = 3GiB"))
         plan = self.plan().out
-        self.assertRegex(plan, r"\nreplace \(gated\) +service zookeeper on .*\n.*\n    memory: 2g -> 3g  \(cluster")
+        self.assertRegex(plan, r"\nreplace \(rolling\) +service zookeeper on .*\n.*\n    memory: 2g -> 3g  \(cluster")
         self.assertIn("      + 10.0.0.0/8", plan)
         self.assertNotIn("+ 10.0.1.201/32", plan)
 

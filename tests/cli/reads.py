@@ -12,7 +12,7 @@ def taken(module):
     """Returns the environment variables that the module's scripts read."""
     texts = [path.read_text() for path in module.rglob("*") if path.suffix in (".sh", ".pl")]
     names = {name for text in texts for name in SHELL.findall(text) + PERL.findall(text)}
-    return names - {"HERD_IS_LEADER"}  # only a service script sets it, for a gate
+    return names - {"HERD_IS_BROKEN", "HERD_IS_LEADER"}  # only a service script sets them, for a gate
 
 
 class Reads(Case):

@@ -9,7 +9,7 @@
     herd_is_broken: "{{ herd_member.results | map(attribute='is_broken', default=false) | first | default(false) }}"
     herd_is_permitted: "{{ herd_permits.results | rejectattr('is_done', 'defined') | list | length == 0 }}"
   block:
-    - name: Check whether this member of {{ herd_name }} is broken
+    - name: Check whether this host has a broken member of {{ herd_name }}
       herd_host: { operation: examine_member, plan: "{{ herd_plan }}", step: "{{ herd_step | to_json }}" }
       loop: "{{ [inventory_hostname] if herd_step.members else [] }}"
       become: true
