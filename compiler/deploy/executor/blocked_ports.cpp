@@ -76,8 +76,9 @@ void report_blocked_ports(const Hosts& hosts, const EventSink& emit) {
   const auto suspects = find_blocked(listeners_of(hosts), hosts);
   for (const auto& listener : find_blocked(suspects, hosts)) {
     Words rules;
-    for (const auto& client : listener.clients)
+    for (const auto& client : listener.clients) {
       rules.push_back(ufw_rule(hosts[client].address, listener.port));
+    }
     const auto message = fmt::format(
         "a firewall keeps {} from port {} of {}, which accepts connections on this host. Its clients fail "
         "until the firewalls of this host and of its provider allow that; with ufw, run:",
