@@ -74,6 +74,7 @@ nav:
           - how-to/kubernetes.md
           - how-to/apps.md
           - how-to/chronos.md
+          - how-to/production.md
           - how-to/leave-mesos.md
       - Review:
           - how-to/plan.md

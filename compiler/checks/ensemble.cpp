@@ -13,6 +13,8 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 
@@ -64,14 +66,29 @@ void note_ensembles(const std::vector<ServiceView>& services, diagnostics::Diagn
 
 // Racks
 
-std::size_t rack_count(const Model& model) {
+/// Returns the racks that have a host for services.
+std::set<std::string> racks_of_machines(const Model& model) {
   std::set<std::string> racks;
   for (const auto& host : model.hosts) {
     if (model[host.machines].kind == schema::BlockType::machines && !host.rack.empty()) {
       racks.insert(host.rack);
     }
   }
-  return racks.size();
+  return racks;
+}
+
+/// Returns those racks and the ones of the agents, which stop working too if an ensemble loses its quorum.
+std::set<std::string> all_racks(const Model& model) {
+  auto racks = racks_of_machines(model);
+  if (racks.empty()) return racks;  // no member has a known rack
+  const auto nomad_clients =
+      topology::nomad_clients_of(model, model::all_on<model::SlavesView>(model, "nomad"));
+  for (const auto& agents : {topology::agents_of(model), nomad_clients}) {
+    for (const auto& agent : agents) {
+      if (agent.attributes.contains("rack")) racks.insert(agent.attributes.at("rack"));
+    }
+  }
+  return racks;
 }
 
 /// Counts the hosts in each rack. The result is empty if the rack of any host is unknown.
@@ -362,10 +379,15 @@ void check_batched_state(const Model& model, DiagnosticSink& sink) {
 
 /// The hosts of a rack share a switch and a power supply. Reports nothing if there is no other rack.
 void check_single_rack(const Model& model, DiagnosticSink& sink) {
-  const auto racks = rack_count(model);
-  if (racks < 2) return;
+  const auto machine_racks = racks_of_machines(model).size(), cluster_racks = all_racks(model).size();
+  if (cluster_racks < 2) return;
+  std::set<const Declaration*> ensembles;
+  for (const auto& found : all_ensembles(model)) ensembles.insert(&*found.service);
+
   std::set<Span> reported;  // a proxy and its keepalived share one `on`
   for (const auto service : all<ServiceView>(model)) {
+    const auto racks = ensembles.contains(&*service) ? cluster_racks : machine_racks;
+    if (racks < 2) continue;
     const auto on = service.on();
     const auto counts = hosts_per_rack(model, on.to_vector());
     if (on.size() < 2 || counts.size() != 1 || !reported.insert(on.span()).second) continue;
@@ -391,7 +413,7 @@ void check_even_ensembles(const Model& model, DiagnosticSink& sink) {
 
 /// Reports nothing if the cluster has only two racks, because one of them then always holds a majority.
 void check_quorum_racks(const Model& model, DiagnosticSink& sink) {
-  const auto racks = rack_count(model);
+  const auto racks = all_racks(model).size();
   if (racks < 3) return;
   for (const auto& [hosts, services] : ensembles_by_hosts(model)) {
     for (const auto& [rack, count] : hosts_per_rack(model, hosts)) {

@@ -6,6 +6,8 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/engines/agents.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/own_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
@@ -53,11 +55,13 @@ void check_service_access(const Model& model, ServiceView service, DiagnosticSin
 void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
   const bool may_listen =
       !app.ports().empty() || app.network() == "host" || app.marathon() || app.nomad() || app.kubernetes();
-  if (may_listen && model::unauthenticated(model, *app)) {
+  if (!model::unauthenticated(model, *app) || topology::requires_login(model, app.ports()["http"])) return;
+  if (may_listen) {
     sink.report(catalog::unrestrictable_port, app->span, app->path)
-        .with_hint("`allow_from` cannot restrict the ports of an app; keep the agents on a private network");
+        .with_hint(app.provides() == "chronos" ? "set `api_login` to a secret with `user:password`"
+                                               : "`allow_from` cannot restrict the ports of an app; keep the "
+                                                 "agents on a private network");
   }
-  if (!model::unauthenticated(model, *app)) return;
   for (const auto rule : app.ingress()) {
     sink.report(catalog::open_route, rule.span(), *rule.host(), app->path)
         .with_note(app->span, "this server does not authenticate its clients")
@@ -71,6 +75,7 @@ void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
 struct OpenServer {
   std::string name;
   Span span;
+  bool is_mesos = false;
 };
 
 /// The host names that the requests of a route can have. It is empty if they can have any.
@@ -144,7 +149,7 @@ class RouteSearch {
       for (const auto host : model_.hosts_of(model_.id_of(*pool))) {
         if (!names_host(proxy, endpoint, host)) continue;
         const auto port = topology::agent_port(model_, *pool, host);
-        if (port && port->number == endpoint.port) return {{pool->path, pool->span}};
+        if (port && port->number == endpoint.port) return {{pool->path, pool->span, true}};
       }
     }
     return std::nullopt;
@@ -158,7 +163,9 @@ class RouteSearch {
 
   std::optional<OpenServer> behind_port(const HostNames& names, const Declaration& owner, PortView port) {
     const auto proxy = proxy_of(owner);
-    if (!proxy && model::unauthenticated(model_, owner)) return {{owner.path, owner.span}};
+    if (!proxy && model::unauthenticated(model_, owner) && !topology::requires_login(model_, port)) {
+      return {{owner.path, owner.span, topology::is_mesos_master(owner)}};
+    }
     // The `allow_from` of a further proxy does not count, because it sees only the address of the first one.
     for (const auto& [label, route] : proxy.route()) {
       for (const auto& pattern : topology::patterns_of(label, route)) {
@@ -208,7 +215,9 @@ class RouteSearch {
 void check_proxy_access(const Model& model, ProxyView proxy, DiagnosticSink& sink) {
   const auto report = [&](Span span, std::string_view name, const OpenServer& server) -> auto& {
     return sink.report(catalog::open_route, span, name, server.name)
-        .with_note(server.span, "this server does not authenticate its clients");
+        .with_note(server.span, server.is_mesos
+                                    ? "even with logins, Mesos accepts forged messages on this port"
+                                    : "this server does not authenticate its clients");
   };
   // With the PROXY protocol, a client chooses the address that `allow_from` tests.
   const bool has_true_addresses = !topology::is_open_to_the_public(proxy.proxy_protocol());

@@ -12,6 +12,7 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/engines/storage.h"
+#include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
 #include "compiler/runtime/runtime.h"
@@ -184,11 +185,28 @@ void add_tables(artifact::Lines& lines, const LaunchScript& script, const model:
 
 }  // namespace
 
+std::string use_secret(LaunchScript& script, model::SecretView secret) {
+  if (secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), {secret.file().span()}});
+  return secret->name;
+}
+
 void add_api_password(LaunchScript& script, Row& row, const model::Model& model, model::DeclId scheduler) {
   const auto secret = model::as<model::SecretView>(model, topology::api_password_of(model, scheduler));
-  row.text += " " + (secret ? secret->name : "-");
-  if (secret && secret.file()) {
-    script.secret_files.emplace(secret->name, Row{*secret.file(), {secret.file().span()}});
+  row.text += " " + (secret ? use_secret(script, secret) : "-");
+}
+
+void add_mesos_login(LaunchScript& script, Row& row, const model::Model& model, model::DeclId marathon) {
+  const auto variable = [&](const char* name) {
+    return model::AnyView(topology::env_value(model[marathon], name));
+  };
+  const auto principal = variable("MARATHON_MESOS_AUTHENTICATION_PRINCIPAL").as_string();
+  const auto secret = model::as<model::SecretView>(
+      model, variable("MARATHON_MESOS_AUTHENTICATION_SECRET").as<model::DeclId>());
+  if (principal && secret && principal->find_first_of(" \t\n") == std::string::npos) {
+    row.text += fmt::format(" {}:{}", *principal, use_secret(script, secret));
+    row.origins.push_back(principal.span());
+  } else {
+    row.text += " -";
   }
 }
 

@@ -7,8 +7,8 @@
 
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/images/contexts.h"
-#include "compiler/model/model.h"
 #include "compiler/model/topology/logins.h"
+#include "compiler/model/views.h"
 
 /// The frame of every ENGINE/launch.sh: options, retries, ownership, reports and pruning.
 /// runtime/launcher/engine.sh lists the shell functions that an engine supplies.
@@ -32,9 +32,16 @@ struct LaunchScript {
   topology::Logins logins = {};                  ///< those that the script passes to the scheduler
 };
 
+/// Returns the name by which the shell function `credential` finds `secret`.
+std::string use_secret(LaunchScript& script, model::SecretView secret);
+
 /// Appends a word to `row` for the shell function `credential`: the name of the secret that the API of a
 /// Marathon or a Chronos requires, or "-".
 void add_api_password(LaunchScript& script, Row& row, const model::Model& model, model::DeclId scheduler);
+
+/// Appends a word to `row` for the shell function `set_mesos_login`: "PRINCIPAL:SECRET" if a Marathon logs in
+/// to its masters, or "-".
+void add_mesos_login(LaunchScript& script, Row& row, const model::Model& model, model::DeclId marathon);
 
 /// Adds ENGINE/launch.sh to `tree`, with the module ENGINE/launch that it imports. The script skips the apps
 /// and jobs that lack a pin.

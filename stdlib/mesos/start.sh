@@ -9,6 +9,10 @@
 #   MESOS_ADVERTISE_IP, MESOS_ADVERTISE_PORT
 #                         Address at which others reach this master: the host's, not the container's
 #   MESOS_HOSTNAME        Name of the host
+#   AGENT_PASSWORD_FILE   File with the password of the principal `agent`; optional. It needs the next three
+#   FRAMEWORK_PASSWORD_FILE, FRAMEWORK_PRINCIPALS
+#                         File with the password of the frameworks, and their principals, separated by spaces
+#   API_LOGIN_FILE        File with `user:password` for the HTTP API
 set -euo pipefail
 export LC_ALL=C
 
@@ -45,6 +49,24 @@ require_volume() {
   die "nothing is mounted at $1: the replicated log needs a volume"
 }
 
+# Prints the file of --credentials. The master keeps only one password for a principal, and uses it for all protocols.
+print_credentials() {
+  jq --null-input --rawfile agent "$AGENT_PASSWORD_FILE" --rawfile framework "$FRAMEWORK_PASSWORD_FILE" \
+    --rawfile api "$API_LOGIN_FILE" '
+    def fail(message): "mesos-master: \(message)\n" | halt_error(1);
+    def login(name; password): {principal: name, secret: (password | rtrimstr("\n"))};
+
+    [login("agent"; $agent), login($ENV.FRAMEWORK_PRINCIPALS | splits(" "); $framework)] as $clients
+    | ($api | split(":") | login(.[0] // ""; .[1:] | join(":"))) as $operator
+    | if $operator.principal == "" or $operator.secret == "" then
+        fail("\($ENV.API_LOGIN_FILE) must contain user:password")
+      elif any($clients[]; .principal == $operator.principal) then
+        fail("the user in \($ENV.API_LOGIN_FILE) must not be the principal of the agents or of a framework")
+      else
+        {credentials: ($clients + [$operator])}
+      end'
+}
+
 : "${MESOS_ZK:?must be set}" "${MESOS_QUORUM:?must be set}" "${MESOS_WORK_DIR:?must be set}"
 : "${MESOS_ADVERTISE_IP:?must be set}" "${MESOS_HOSTNAME:?must be set}"
 [[ $MESOS_ZK == zk://*/?* || $MESOS_ZK == file:///* ]] ||
@@ -54,5 +76,12 @@ require_number MESOS_PORT "${MESOS_PORT:-5050}" 1 65535
 require_number MESOS_ADVERTISE_PORT "${MESOS_ADVERTISE_PORT:-5050}" 1 65535
 require_address MESOS_ADVERTISE_IP "$MESOS_ADVERTISE_IP"
 require_volume "${MESOS_WORK_DIR%/}"
+
+if [[ -n ${AGENT_PASSWORD_FILE-} ]]; then
+  [[ -z ${MESOS_CREDENTIALS-} ]] || die "MESOS_CREDENTIALS would replace the passwords of \`logins\`; remove it"
+  MESOS_CREDENTIALS=$(mktemp --tmpdir=/dev/shm) # in memory, and readable only by this user
+  export MESOS_CREDENTIALS
+  print_credentials >"$MESOS_CREDENTIALS"
+fi
 
 exec mesos-master

@@ -73,6 +73,7 @@ herdc_cli_tests(
   logs
   marathon_apps
   members
+  mesos_logins
   networking
   noise
   nomad_clients

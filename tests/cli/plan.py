@@ -372,6 +372,20 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertIn(("drain", "cattle", "program"),
                       self.change('domain = "example.com"', 'domain = "example.com", targets { layout = "clusterd" }'))
 
+    def test_only_an_added_attribute_needs_no_drain(self):
+        def action(old, new):
+            self.edit((old, new))
+            actions = {step["action"] for step in self.steps() if step["kind"] == "slaves"}
+            self.commit()
+            return actions
+
+        self.assertEqual(action("slaves cattle {", 'slaves cattle { attributes { a = "x" },'), {"restart"})
+        self.assertEqual(action('a = "x"', 'b = "y", a = "x"'), {"restart"})
+        self.assertEqual(action('a = "x"', 'a = "z"'), {"drain"})
+        self.assertEqual(action('b = "y", ', ""), {"drain"})
+        action("slaves cattle {", 'slaves cattle { flags { reconfiguration_policy = "equal" },')
+        self.assertEqual(action('a = "z"', 'a = "z", c = "w"'), {"drain"})
+
     def test_a_machine_in_another_pool(self):
         """A host has one agent, regardless of the name of its pool."""
         pool = self.source()[self.source().index("slaves cattle"):self.source().index("image tool")]
@@ -379,7 +393,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
             "  masters", '  flags { attributes = { gpu = "yes" } }\n  masters')
         self.edit(("cow[1..2]", "cow1"), ("image tool", flagged + "image tool"))
         steps = [(step["action"], step["name"], step["host"]) for step in self.steps() if step["kind"] == "slaves"]
-        self.assertEqual(steps, [("drain", "gpu", "cow2"), ("keep", "cattle", "cow1")])
+        self.assertEqual(steps, [("restart", "gpu", "cow2"), ("keep", "cattle", "cow1")])
         self.assertIn("slaves: cattle -> gpu  (cluster.herd:", self.herdc("plan").out)
 
     def test_a_group_of_another_name(self):

@@ -17,7 +17,7 @@ struct Play {
   std::string group;
   Span span;
   std::string kind = {};          ///< "agent", "launcher" or "login"; empty for a service
-  std::string postpones_to = {};  ///< the group of the play that takes the hosts which have to wait
+  std::string postpones_to = {};  ///< the group for the hosts that have to wait
   bool is_serial = true;
 };
 
@@ -31,6 +31,9 @@ std::vector<Play> plays_of(const model::Model& model, const backend::Deployment&
 
 /// Prints site.yml, which has `plays` between the fixed begin.yml and end.yml.
 artifact::Lines print_playbook(const std::vector<Play>& plays, const Tags& tags, Span cluster);
+
+/// Returns the inventory group of a `machines` block or an agent pool.
+std::string group_name(const std::string& declared);
 
 /// Builds the YAML inventory. It has a group for each `machines` block and agent pool, one for the retired
 /// hosts, a host for each scheduler whose launcher runs on the deploying machine, and the empty groups of

@@ -24,16 +24,6 @@ constexpr const char* retired_group = "herd_retired";
 /// The group that all hosts join if a run has anything to change.
 constexpr const char* changing_group = "herd_changing";
 
-/// Converts a declaration's name to a group name. Ansible merges the groups of all inventories by name, so
-/// without the prefix, the user's hosts could join ours. Names contain no underscores, so they stay
-/// different.
-std::string group_name(const std::string& declared) {
-  const auto name = "herd_" + replace_all(declared, "-", "_");
-  constexpr std::array reserved = {cluster_group, schedulers_group, retired_group, changing_group,
-                                   stopped_group};
-  return std::ranges::count(reserved, name) > 0 ? name + "_" : name;
-}
-
 /// Adds a host with a variable that it cannot inherit from a group, by which the role knows its own hosts.
 Document& add_inventory_host(const backend::Input& input, Document& hosts, const std::string& name,
                              Span span) {
@@ -88,6 +78,15 @@ void add_machine(const backend::Input& input, model::HostId id, Document& groups
 }
 
 }  // namespace
+
+// Ansible merges the groups of all inventories by name, so without the prefix, the user's hosts could join
+// ours. Names contain no underscores, so they stay different.
+std::string group_name(const std::string& declared) {
+  const auto name = "herd_" + replace_all(declared, "-", "_");
+  constexpr std::array reserved = {cluster_group, schedulers_group, retired_group, changing_group,
+                                   stopped_group};
+  return std::ranges::count(reserved, name) > 0 ? name + "_" : name;
+}
 
 Document inventory(const backend::Input& input, const std::vector<Play>& plays) {
   const auto& model = input.model;

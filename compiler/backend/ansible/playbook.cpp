@@ -97,6 +97,7 @@ std::vector<Play> plays_of(const model::Model& model, const Deployment& deployme
     const auto& pool = model[id];
     plays.push_back(play_for(pool.name, pool.span, "provision", "Provision the agents of " + pool.name));
     plays.back().kind = "agent";
+    plays.back().postpones_to = "herd__waiting";  // the role tells the launchers about these agents
   }
   for (const auto& launcher : deployment.launchers) {
     const auto& name = launcher.name;

@@ -274,6 +274,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
         .text("group", model[id].name)
         .list("command", {fmt::format("slaves/{}/provision.sh", model[id].name)})
         .list("tags", tags.at(model[id].name))
+        .text("inventory_group", group_name(model[id].name))
         .text("claim", "agent:" + model[id].name)
         .text("unpinned", missing_pins(deployment, model[id].name))
         .move_to(resources);

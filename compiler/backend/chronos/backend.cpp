@@ -70,6 +70,7 @@ runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& mo
     row.origins.push_back(port.span());
     row.text += " " + marathon->name;
     runtime::add_api_password(script, row, model, id);
+    runtime::add_mesos_login(script, row, model, id);
     for (const auto host : model.hosts_of(id)) {
       row.text += fmt::format(" http://{}:{}", model.hosts[host].address, port.value_or(0));
       row.origins.push_back(model.hosts[host].span);
@@ -84,7 +85,7 @@ void add_launcher(const backend::Input& input, const std::vector<DeclId>& order,
                                .marker = model[model.cluster].name,
                                .scheduler_columns =
                                    "ID in Marathon, index of the API port, secret for the API, and the name, "
-                                   "secret and URLs of Marathon"};
+                                   "secret, login for Mesos and URLs of Marathon"};
   for (const auto app : model::all<model::AppView>(model)) {
     if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(script, model, app));
   }

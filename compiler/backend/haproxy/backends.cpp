@@ -187,6 +187,10 @@ void add_check(Lines& lines, const Proxy& proxy, const Route& route) {
   lines.add("  http-check expect status " + word(status.text().value_or(check.status)),
             {check.span, status.span()});
   if (!check.expected.empty()) lines.add("  http-check expect string " + word(check.expected), check.span);
+  if (check.redirects_to_itself) {
+    lines.add("  http-check expect hdr name Location value-lf -m beg '//%[srv_name,field(-1,:)]:'",
+              check.span);
+  }
 }
 
 // A node selects a task for each connection, so a reused one would keep a task busy after it has left the

@@ -25,6 +25,8 @@ struct HealthCheck {
   bool is_marathon = false;    ///< whether the check needs the proxy's `marathon_credentials`
   std::string status = "200";  ///< of a healthy server, unless the route sets `check_status`
   bool is_of_app = false;      ///< whether it comes from the `health` of the route's apps
+  bool redirects_to_itself =
+      false;  ///< whether the response must have the server's own host as its `Location`
 };
 
 /// The `inter`, `fastinter`, `fall` and `rise` settings of a health check.

@@ -84,7 +84,8 @@ bool is_check_reproducible(const Proxy& proxy, const Route& route, const RawEffe
   };
   if (raw.changes_check || route.timing.rise > 1) return false;
   if (std::ranges::any_of(route.targets, has_other_protocol)) return false;
-  return !route.check.path || (has_sendable_request(proxy, route) && route.check.expected.empty());
+  if (!route.check.expected.empty() || route.check.redirects_to_itself) return false;
+  return !route.check.path || has_sendable_request(proxy, route);
 }
 
 void add_route_row(Lines& lines, const Proxy& proxy, const Route& route, const RawEffects& raw) {

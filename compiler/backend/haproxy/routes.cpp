@@ -9,6 +9,8 @@
 
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
+#include "compiler/model/topology/engines/marathons.h"
+#include "compiler/model/topology/environment.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
@@ -102,10 +104,13 @@ void build_access(RouteBuilder& builder) {
     route.ca = SpannedString{builder.model[*ca].name, ca.span()};
   }
   const auto secret = builder.source.auth();
-  if (!secret || !route.http) return;
-  route.users = SpannedString{builder.model[*secret].name, secret.span()};
-  if (!route.https_redirect || route.has_port()) {
-    builder.sink.report(catalog::password_unencrypted, secret.span(), route.label)
+  if (secret && route.http) route.users = SpannedString{builder.model[*secret].name, secret.span()};
+
+  const auto requires_login = [&](auto port) { return topology::requires_login(builder.model, port); };
+  const bool relies_on_login = (!networks || topology::is_open_to_the_public(networks)) &&
+                               std::ranges::any_of(topology::ports_of(builder.source), requires_login);
+  if ((route.users || relies_on_login) && (!route.https_redirect || route.has_port())) {
+    builder.sink.report(catalog::password_unencrypted, secret ? secret.span() : route.span, route.label)
         .with_hint(route.has_port() ? "a port of a route has no TLS; use only host names"
                    : tls && builder.source.https_redirect().exists()
                        ? "remove `https_redirect = false`"
@@ -176,6 +181,12 @@ model::Typed<std::string> role_path(const RouteBuilder& builder, model::Workload
   return {};
 }
 
+/// Returns whether the state of the masters needs a login, or will in a later deployment. The proxy's check
+/// has to change before that.
+bool may_require_login(model::Workload masters) {
+  return masters && topology::env_value(*masters, "MESOS_AUTHENTICATE_HTTP_READONLY") != nullptr;
+}
+
 void select_role(RouteBuilder& builder) {
   const auto span = builder.source.only().span();
   const bool is_leader = builder.source.only() == "leader";
@@ -194,6 +205,14 @@ void select_role(RouteBuilder& builder) {
   }
   const bool is_old = target_version(builder.model, field::targets::mesos) < state_path_changed;
   builder.route.leader = true;
+  if (may_require_login(target_of(builder)) && !builder.source.check()) {
+    builder.route.check = {.path = "/master/redirect",
+                           .expected = "",
+                           .span = span,
+                           .status = "307",
+                           .redirects_to_itself = true};
+    return;
+  }
   builder.route.check = {is_old ? std::string(old_state_path) : "/master/state", std::string(leader_marker),
                          span};
 }

@@ -16,12 +16,13 @@ model::PortView http_port(model::ServiceView service) {
   return ports.size() == 1 ? (*ports.begin()).second : ports["http"];
 }
 
-/// Returns the row of a Marathon service: its name, the secret for its API and the URLs of that API.
+/// Returns the row of a Marathon service: its name, its two logins and the URLs of its API.
 runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& model, DeclId id,
                            DiagnosticSink& sink) {
   const model::ServiceView service(model[id]);
   runtime::Row marathon{service->name, {service->span, service.ports().span()}};
   runtime::add_api_password(script, marathon, model, id);
+  runtime::add_mesos_login(script, marathon, model, id);
   const auto port = http_port(service);
   const auto number = port.host_port() ? port.host_port() : port.listen();
   if (!number) {
@@ -59,12 +60,12 @@ void add_launcher(const backend::Input& input, std::vector<runtime::Row> apps, a
   const auto& model = input.model;
   runtime::LaunchScript script{.engine = "marathon",
                                .marker = model[model.cluster].name,
-                               .scheduler_columns = "secret for the API, URLs",
+                               .scheduler_columns = "secret for the API, login for Mesos, URLs",
                                .workloads = std::move(apps)};
   for (const auto id : topology::marathons_of(model)) {
     script.schedulers.push_back(scheduler_row(script, model, id, sink));
   }
-  if (script.schedulers.empty()) script.schedulers.push_back({std::string(external_marathon) + " -", {}});
+  if (script.schedulers.empty()) script.schedulers.push_back({std::string(external_marathon) + " - -", {}});
   runtime::add_launch_script(script, model, input.images, tree);
 }
 

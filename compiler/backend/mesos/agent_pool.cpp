@@ -172,6 +172,7 @@ class PoolBuilder {
     add_flags_for_apps();
     add_clusterd_defaults();
     add_deployed_attribute_support();
+    add_flags_for_logins();
     if (!has_invalid_flag_) check_combinations(result_, target_, sink_);
     find_shared_flags(result_);
     check_variables();
@@ -344,6 +345,18 @@ class PoolBuilder {
     result_.has_deployed_attribute = backend::supports_deployed_attribute(model_, pool_);
     result_.apps_require_attribute = backend::supports_deployed_attribute(model_);
     if (result_.has_deployed_attribute) add_default({"reconfiguration_policy", "additive", pool_->span});
+  }
+
+  /// runtime/logins.sh writes the two files.
+  void add_flags_for_logins() {
+    const std::string directory = "file:///var/lib/herd/agent/secrets/";
+    const auto& [password, api_login] = result_.mesos_logins = topology::agent_logins(model_, pool_);
+    if (password) add_default({"credential", directory + "credential.json", password.span});
+    if (!api_login) return;
+    add_default({"http_credentials", directory + "http_credentials.json", api_login.span});
+    for (const std::string flag : {"authenticate_http_readonly", "authenticate_http_readwrite"}) {
+      if (!flags_.contains(flag)) add_default({"?" + flag, "", api_login.span});
+    }
   }
 
   /// Adds a flag on each host that does not set it.

@@ -28,6 +28,9 @@ void check_agent_support(const model::Model& model, DiagnosticSink& sink);
 /// every agent.
 void check_framework_authentication(const model::Model& model, DiagnosticSink& sink);
 
+/// Reports a setting with which a master, Marathon or Chronos no longer serves plain HTTP to the other hosts.
+void check_plain_ports(const model::Model& model, DiagnosticSink& sink);
+
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 
@@ -35,6 +38,7 @@ inline constexpr std::array model_rules = {
     topology::Rule{"docker-containerizer", check_containerizers},
     topology::Rule{"agent-support", check_agent_support},
     topology::Rule{"framework-authentication", check_framework_authentication},
+    topology::Rule{"plain-ports", check_plain_ports},
 };
 
 namespace honoured {

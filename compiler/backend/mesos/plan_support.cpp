@@ -20,6 +20,24 @@ backend::Effect effect_of(const std::string& flag) {
   return row != nullptr && row->effect == Effect::drain ? backend::Effect::drain : backend::Effect::restart;
 }
 
+/// The rule of `may_add_attributes` in runtime/differences.sh.
+backend::Effect effect_of_additive_attributes(const Property* before, const Property* after) {
+  if (before == nullptr) return backend::Effect::restart;
+  const auto kept = split(after == nullptr ? "" : after->value, ";");
+  const auto is_kept = [&](const std::string& attribute) { return std::ranges::count(kept, attribute) > 0; };
+  return std::ranges::all_of(split(before->value, ";"), is_kept) ? backend::Effect::restart
+                                                                 : backend::Effect::drain;
+}
+
+/// Lets an agent with `reconfiguration_policy = additive` gain attributes without a drain.
+void apply_reconfiguration_policy(std::vector<Property>& properties) {
+  const auto policy = std::ranges::find(properties, "reconfiguration_policy", &Property::name);
+  if (policy == properties.end() || policy->value != "additive") return;
+  for (auto& property : properties) {
+    if (property.name.starts_with("attribute")) property.effect_of_change = &effect_of_additive_attributes;
+  }
+}
+
 void add_flag_properties(const std::vector<FlagFile>& settings, std::vector<Property>& properties) {
   for (const auto& setting : settings) {
     const auto flag = setting.flag();
@@ -57,6 +75,7 @@ std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& ho
     properties.push_back(backend::property(fmt::format("attribute {}", backend::deployed_attribute),
                                            backend::deployed_value, effect_of("attributes"), {agents.span}));
   }
+  apply_reconfiguration_policy(properties);
   backend::add_private_properties(agents.private_entries, host.name, properties);
   for (const auto& files : agents.app_files) {
     if (!files.hosts.empty() && std::ranges::count(files.hosts, host.name) == 0) continue;

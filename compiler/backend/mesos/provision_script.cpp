@@ -51,6 +51,17 @@ void add_deployed_attribute(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("apps_require_attribute=" + literal(agents.apps_require_attribute ? "yes" : ""));
 }
 
+void add_mesos_logins(artifact::Lines& lines, const topology::AgentLogins& logins) {
+  if (logins.password) {
+    lines.add("").add("# The secret with which the agent logs in to the masters.");
+    lines.add("password_secret=" + literal(logins.password.secret->name), logins.password.span);
+  }
+  if (logins.api_login) {
+    lines.add("").add("# The secret with the user:password that the agent's HTTP API requires.");
+    lines.add("api_login_secret=" + literal(logins.api_login.secret->name), logins.api_login.span);
+  }
+}
+
 void add_package(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("").add("# The Mesos package. If the name is empty, Mesos must already be installed.");
   const auto package = agents.package.value_or(Package{});
@@ -118,6 +129,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_masters(lines, agents);
   add_flags(lines, agents);
   add_deployed_attribute(lines, agents);
+  add_mesos_logins(lines, agents.mesos_logins);
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
   add_app_files(lines, agents);

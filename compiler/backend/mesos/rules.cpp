@@ -1,6 +1,7 @@
 // The rules for Mesos masters and agents.
 
 #include <algorithm>
+#include <array>
 
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/model/schedulers.h"
@@ -17,6 +18,41 @@ bool has_docker(model::AnyView value) {
   return value.as_string().value_or("").find("docker") != std::string::npos ||
          std::any_of(list.begin(), list.end(), has_docker);
 }
+
+/// libprocess reads "1" as true, and Marathon takes an empty variable for a switch.
+bool is_on(model::AnyView value) {
+  const auto text = value.text();
+  return text == "true" || text == "1" || text == "";
+}
+
+bool is_loopback(model::AnyView value) {
+  const auto text = value.text().value_or("");
+  return text.starts_with("127.") || text == "localhost" || text == "::1";
+}
+
+/// A variable with which a program stops serving plain HTTP to the other hosts.
+struct ClosingSetting {
+  std::string_view provides;
+  std::string_view variable;
+  bool (*closes)(model::AnyView value);
+  std::string_view hint;
+  std::string_view unless = {};  ///< a switch that keeps the port open
+};
+
+constexpr std::string_view use_a_login = "remove it; to protect the port, set `api_login`";
+constexpr std::array closing_settings = {
+    ClosingSetting{.provides = "mesos-master",
+                   .variable = "LIBPROCESS_SSL_ENABLED",
+                   .closes = is_on,
+                   .hint = "use `encryption = true` in the cluster instead, or also set "
+                           "`LIBPROCESS_SSL_SUPPORT_DOWNGRADE = true`",
+                   .unless = "LIBPROCESS_SSL_SUPPORT_DOWNGRADE"},
+    ClosingSetting{"marathon", "MARATHON_DISABLE_HTTP", is_on,
+                   "remove it, and use `encryption = true` in the cluster and `tls` in the proxy"},
+    ClosingSetting{"mesos-master", "MESOS_IP", is_loopback, use_a_login},
+    ClosingSetting{"marathon", "MARATHON_HTTP_ADDRESS", is_loopback, use_a_login},
+    ClosingSetting{"chronos", "SETTING_http_address", is_loopback, use_a_login},
+};
 
 }  // namespace
 
@@ -45,9 +81,25 @@ void check_framework_authentication(const model::Model& model, DiagnosticSink& s
     const auto* setting = topology::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
     if (setting != nullptr && model::scalar_text(*setting) != "false") continue;
     sink.report(catalog::unauthenticated_frameworks, model[id].span, model[id].path)
-        .with_hint(
-            "require authentication with `env { MESOS_AUTHENTICATE_FRAMEWORKS = true, MESOS_CREDENTIALS = "
-            "\"/run/secrets/…\" }`");
+        .with_hint("give `std.mesos.master` its passwords, and set `logins = \"required\"`");
+  }
+}
+
+void check_plain_ports(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto workload : model::all<model::Workload>(model)) {
+    const auto setting = [&](std::string_view name) {
+      return model::AnyView(topology::effective_env_value(model, *workload, name));
+    };
+    for (const auto& row : closing_settings) {
+      if (workload.provides() != row.provides || is_on(setting(row.unless))) continue;
+      for (const auto value : setting(row.variable).variants()) {
+        if (!row.closes(value)) continue;
+        sink.report(catalog::closed_plain_port, value.span(), row.variable, workload->path)
+            .about(workload->span)
+            .with_hint(std::string(row.hint));
+        break;
+      }
+    }
   }
 }
 

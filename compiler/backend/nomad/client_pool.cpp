@@ -131,7 +131,7 @@ class ClientPoolBuilder {
     for (const auto* key : {"tls.http", "tls.rpc", "tls.verify_server_hostname", "tls.verify_https_client"}) {
       enable(key, servers.ca.span);
     }
-    const auto add_file = [&](std::string_view key, const topology::NomadSecret& output) {
+    const auto add_file = [&](std::string_view key, const topology::SecretOutput& output) {
       set(key, Document::string("/var/lib/herd/agent/secrets/" + output.secret->name, output.span));
     };
     add_file("tls.ca_file", servers.ca);

@@ -27,14 +27,6 @@ class LaunchScript {
   }
 
  private:
-  /// Returns the name of a secret, and records its path if it has one.
-  const std::string& use(model::SecretView secret) {
-    if (const auto file = secret.file()) {
-      script_.secret_files.emplace(secret->name, runtime::Row{*file, {file.span()}});
-    }
-    return secret->name;
-  }
-
   void add_scheduler(DeclId id) {
     const model::ServiceView service(model_[id]);
     const auto servers = topology::nomad_servers(model_, id);
@@ -45,7 +37,7 @@ class LaunchScript {
     std::vector words = {service->name};
     std::vector origins = {service->span};
     for (const auto& credential : {servers.ca, servers.server_certificate, servers.token}) {
-      words.push_back(credential ? use(credential.secret) : "-");
+      words.push_back(credential ? runtime::use_secret(script_, credential.secret) : "-");
     }
     for (const auto& server : servers.http) {
       words.push_back(fmt::format("{}:{}", server.address, server.port));
@@ -63,7 +55,7 @@ class LaunchScript {
                            app ? "-" : to_text(model::mode_of(job)));
     const auto add_secret = [&](const char* form, model::Typed<DeclId> reference) {
       const auto secret = model::as<model::SecretView>(model_, reference);
-      if (secret) row += fmt::format(" {}:{}", form, use(secret));
+      if (secret) row += fmt::format(" {}:{}", form, runtime::use_secret(script_, secret));
     };
     for (const auto reference : app ? app.secrets() : job.secrets()) add_secret("file", reference);
     for (const auto& [name, value] : app ? app.env() : job.env()) add_secret("env", value.as<DeclId>());

@@ -222,6 +222,7 @@ enum class HandoverRole {
 /// Runs provision.sh of the agent's pool.
 struct ProvisionAgent {
   std::string pool;
+  bool is_waiting = false;  ///< set by the executor if a manual step has kept the change from the agent
 };
 
 /// Removes the secrets of former apps and jobs from an agent.

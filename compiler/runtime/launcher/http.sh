@@ -10,6 +10,8 @@ login=''        # a line of curl's configuration; a pipe keeps it out of the pro
 login_hint=''   # the fix for a denied request
 status=''       # HTTP status of the last response, whose body is $work/response; 000 if there was none
 
+mesos_login='' mesos_login_owner='' # see set_mesos_login
+
 # --- Connecting ---
 
 # use_server PRODUCT LEADER_PATH
@@ -36,10 +38,9 @@ set_login() {
   login="$1 = \"${value//\"/\\\"}\""
 }
 
-# credential SECRET [SERVICE]: prints the path of a secret of a scheduler, or nothing if SECRET is `-`.
-credential() {
-  local secret=$1 service=${2-$scheduler} path
-  [[ $secret != - ]] || return 0
+# find_secret SECRET SERVICE: prints the path of a secret of a scheduler, or fails.
+find_secret() {
+  local secret=$1 service=$2 path
   for path in "${secret_files[$secret]-}" "${HERD_SECRETS:+$HERD_SECRETS/$secret}" \
     "${path_of[secrets]/<service>/$service}/$secret" "${path_of['env-secrets']/<service>/$service}/$secret"; do
     if [[ -r $path ]]; then
@@ -47,6 +48,15 @@ credential() {
       return 0
     fi
   done
+  return 1
+}
+
+# credential SECRET [SERVICE]: like find_secret, but exits on failure, and prints nothing if SECRET is `-`.
+credential() {
+  local secret=$1 service=${2-$scheduler}
+  if [[ $secret == - ]] || find_secret "$secret" "$service"; then
+    return 0
+  fi
   abort "$could_not_run" "cannot read the secret $secret;" \
     "$(advice "run this script as root on a host of $service, or see --help" \
       "run \`herdc deploy --only $(quoted "$service")\`")"
@@ -71,6 +81,21 @@ use_credentials() {
     abort "$could_not_run" "$file is accessible to other users (mode $permissions); run chmod 600 on it"
   [[ $line == ?*:* ]] || abort "$could_not_run" "the first line of $file is not user:password"
   set_login user "$line"
+}
+
+# set_mesos_login PRINCIPAL:SECRET MARATHON: names the login of a Marathon for its masters, which is `-` if it has none.
+set_mesos_login() {
+  mesos_login=$1
+  mesos_login_owner=$2
+}
+
+# Sends the further requests with that login if this host has it, and otherwise without one.
+use_mesos_login() {
+  local file
+  reset_login "the masters require a login, which this script takes from a host of Marathon"
+  if [[ $mesos_login == *:* ]] && file=$(find_secret "${mesos_login##*:}" "$mesos_login_owner"); then
+    set_login user "${mesos_login%:*}:$(<"$file")"
+  fi
 }
 
 # use_addresses GIVEN DECLARED: sends the requests to the user's URL, or else to the space-separated declared ones.

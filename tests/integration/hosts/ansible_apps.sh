@@ -98,6 +98,18 @@ equals "the apps" "2 1" "$(instances)"
 cp "$WORK/all-apps.herd" cluster.herd
 play 0
 
+log "an added attribute needs no drain, but a changed one keeps the apps from being launched"
+sed -i 's/^  ssh {.*/&\n  attributes { zone = "a" }/' cluster.herd
+play 0
+grep -qz '^--attributes=zone:a;' "$WORK/cow3/agent" || fail "the agent lacks the attribute: $(<"$WORK/out")"
+cp cluster.herd "$WORK/zone-a.herd"
+sed -i 's/zone = "a"/zone = "b"/; s/instances = 2/instances = 4/' cluster.herd
+play 2
+grep -qF -e "--limit '!herd_cattle'" "$WORK/out" || fail "the run has another failure: $(<"$WORK/out")"
+grep -q 'drain this agent' "$WORK/out" || fail "the manual step is not shown: $(<"$WORK/out")"
+equals "the apps" "2 2 1" "$(instances)"
+cp "$WORK/zone-a.herd" cluster.herd
+
 log "a failing agent stops the later ones and the apps"
 sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/instances = 2/instances = 3/' cluster.herd
 echo --gc_disk_headroom=0.2 >"$WORK/cow2/dies"

@@ -192,6 +192,19 @@ chronos_saw 'POST report'
 herdc 0 deploy --yes --prune
 chronos_saw 'DELETE mail'
 
+log "nothing is launched until an agent of the pool has received its change"
+cp cluster.herd "$WORK/before.herd"
+sed -i 's/gc_disk_headroom = 0.1/&, resources = "cpus:1"/; s/sleep 1002/sleep 1004/' cluster.herd
+herdc 1 deploy --yes
+shows "no agent of cattle has received its change.* .--limit '!cattle'"
+shows 'drain this agent'
+marathon_runs 'exec chronos, sleep 1002'
+with_one_drained=(deploy --yes --provision-option=cow2=--drained)
+herdc 0 "${with_one_drained[@]}"
+marathon_runs 'exec chronos, sleep 1004'
+cp "$WORK/before.herd" cluster.herd
+herdc 0 "${with_one_drained[@]}"
+
 log "a failing agent is rolled back, and stops the later batches and the apps"
 sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/sleep 1002/sleep 1003/' cluster.herd
 echo --gc_disk_headroom=0.2 >"$WORK/cow2/dies"

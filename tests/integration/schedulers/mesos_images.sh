@@ -80,6 +80,26 @@ wait_for 20 "the master" sh -c "$docker logs master 2>&1 | grep -x 'running as 5
 "$docker" stop master >/dev/null
 [[ $("$docker" wait master) == 143 ]] || fail "the master was killed after the stop timeout"
 
+log "the master gets a file with its logins, and rejects a malformed one"
+mkdir "$WORK/secrets"
+echo 'a"\n' >"$WORK/secrets/agent"
+printf 'f$x' >"$WORK/secrets/framework"
+# shellcheck disable=SC2016 # the fake master expands this
+printf '#!/bin/sh\nexec cat "$MESOS_CREDENTIALS"\n' | install /dev/stdin "$WORK/secrets/mesos-master"
+credentials_with() { # API_LOGIN
+  echo "$1" >"$WORK/secrets/api"
+  "$docker" run --rm --network none --volume "$WORK/workdir:/workdir" --volume "$WORK/secrets:/usr/local/sbin" \
+    --env=MESOS_{ZK=zk://zk:2181/mesos,QUORUM=1,WORK_DIR=/workdir,ADVERTISE_IP=10.0.0.1,HOSTNAME=ops1} \
+    --env={AGENT_PASSWORD_FILE=/usr/local/sbin/agent,FRAMEWORK_PASSWORD_FILE=/usr/local/sbin/framework} \
+    --env={API_LOGIN_FILE=/usr/local/sbin/api,'FRAMEWORK_PRINCIPALS=one two'} "$(image master)" 2>&1
+}
+assert_equal "the logins" 'agent=a"\n one=f$x two=f$x admin=p:w' \
+  "$(credentials_with admin:p:w | jq -r '[.credentials[] | "\(.principal)=\(.secret)"] | join(" ")')"
+for login in password admin: :password two:password; do
+  expect 1 credentials_with "$login"
+  assert_output 'mesos-master: ' /usr/local/sbin/api
+done
+
 log "a master is the leader if /redirect names it"
 port=$(free_port)
 # Source: ClusterD 1.11.0-0.9.0, `Master::Http::redirect`.

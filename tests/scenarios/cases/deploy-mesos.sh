@@ -1,11 +1,11 @@
-# examples/factual on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents. The edits
-# change sizes, addresses, keys and pins, add psql to the Ruby image, and leave out PXE.
-# Routes, data and jobs must work, also after each leader is killed, after all hosts restart, and with passwords. It
-# needs about 10 GiB of memory, 25 GiB of disk space and an hour.
+# The post's cluster on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents, to which
+# the playbook deploys from a fresh clone. The edits of the examples change sizes, addresses, keys and pins, add psql to
+# the Ruby image, and leave out PXE.
+# Each section is a test of its own, and needs about 10 GiB of memory, 25 GiB of disk space and up to two hours.
 # shellcheck source=tests/harness/rigs/mesos.sh
 source "$harness/rigs/mesos.sh"
 require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS
-require psql openssl
+require psql openssl ansible-playbook
 
 agents=(cow201 cow202 cow203)
 private=registry.example.com:5000
@@ -36,31 +36,112 @@ sed 's/auth: .*$//' "$registry_config" >"$WORK/open-registry.yml"
 start registry nsenter --net="$switch" docker-registry serve "$WORK/open-registry.yml"
 registry_pid=$started
 
-sed -E -e '/^pxe boot /d; /^  (os|ssh_keys) +=/d; /^  disk "/d' \
-  -e 's/"10\.0\.[01]\./"10.77.0./g; s/"10\.0\./"10.77./g; s/cow\[00001\.\.00200\]/cow[201..203]/' \
-  -e 's/^(machines ops|slaves cattle) \{/&\n  ssh { user = "admin" }/' \
-  -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 \
-    "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
-  -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/"1GB"/"64MB"/; s/size = 20GiB/size = 1GiB/' \
-  "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
-shorten_route_intervals
-change cluster.herd '= std.ruby.image' '= ruby-with-psql'
-declare_in_project <<'END'
-image ruby-with-psql { base = std.ruby.image, steps = [{ apt = ["postgresql-client"] }] }
-allow HERD4225 because "the test sets the name servers"
-END
 cp "$WORK/git50/key" "$home/key"
 cat >"$home/environment" <<END
 export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis
-export REGISTRY_PASSWORD=$secret_marker-registry MARATHON_LOGIN=admin:$secret_marker-marathon \
-  CHRONOS_LOGIN=admin:$secret_marker-chronos
 END
+cat >"$home/secrets.yml" <<'END'
+herd_secrets:
+  config-key: "{{ lookup('env', 'CONFIG_KEY') | string }}"
+  deploy-key: "{{ lookup('env', 'DEPLOY_KEY') | string }}"
+  postgis-password: "{{ lookup('env', 'POSTGIS_PASSWORD') | string }}"
+END
+
+# --- The source, and its deployment ---
+
+example=$WORK/example.herd # the source as a user would have it
+buffers=64                 # MB of PostgreSQL's shared buffers
+api_login="admin:$secret_marker-\"api\\:1"
+
+edit_example() { change ../example.herd "$@"; } # OLD NEW
+
+# Writes the project's source: the example, for the hosts of this test.
+adapt_example() {
+  sed -E -e '/^pxe boot /d; /^  (os|ssh_keys) +=/d; /^  disk "/d' \
+    -e 's/"10\.0\.[01]\./"10.77.0./g; s/"10\.0\./"10.77./g; s/cow\[00001\.\.00200\]/cow[201..203]/' \
+    -e 's/cow\[00001\.\.00070\]/cow201/; s/cow\[00071\.\.00140\]/cow202/; s/cow\[00141\.\.00200\]/cow203/' \
+    -e 's/^(machines ops|slaves cattle) \{/&\n  ssh { user = "admin" }/' \
+    -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 \
+      "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
+    -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/size = 20GiB/size = 1GiB/' \
+    -e "s/\"1GB\"/\"${buffers}MB\"/" "$example" >"$source/cluster.herd"
+  shorten_route_intervals
+  change cluster.herd '= std.ruby.image' '= ruby-with-psql'
+  declare_in_project <<'END'
+image ruby-with-psql { base = std.ruby.image, steps = [{ apt = ["postgresql-client"] }] }
+allow HERD4225 because "the test sets the name servers"
+END
+}
+
+# Creates the secrets of step 3 of docs/how-to/production.md.
+create_logins() {
+  adapt_example
+  expect 0 workstation herdc secret generate
+  echo "$api_login" | store_secret api-login
+}
+
+# Changes the passwords of the agents and the frameworks. A shell, JSON or curl would change them if it evaluated them.
+change_passwords() {
+  local name
+  for name in agent framework; do
+    echo "$secret_marker-$name-$RANDOM \"\$x\\n:" | store_secret "$name-password"
+  done
+}
+
+commit_example() {
+  adapt_example
+  on workstation herdc build --images --build-network host >"$WORK/images.log" 2>&1 ||
+    fail "$(tail -n 30 "$WORK/images.log")"
+  commit "Change the example"
+}
+
+# Runs the playbook in the clone, which knows nothing but the commit and the secrets.
+play() {
+  local key
+  local -a options=(--extra-vars @/root/secrets.yml)
+  for key in "$home"/.config/herdc/keys/*; do
+    if [[ -e $key ]]; then options+=(--vault-password-file "/root${key#"$home"}"); fi
+  done
+  on workstation "${in_clone[@]}" git pull --quiet
+  expect 0 workstation "${in_clone[@]}" ANSIBLE_DISPLAY_SKIPPED_HOSTS=no \
+    ANSIBLE_CONFIG=generated/factual-mesosphere/ansible/ansible.cfg \
+    ansible-playbook generated/factual-mesosphere/ansible/site.yml "${options[@]}" </dev/null
+}
+
+# deploy_example playbook|herdc
+deploy_example() {
+  commit_example
+  if [[ $1 == playbook ]]; then play; else deploy --build-network host; fi
+}
+
+# start_with NAME: makes the first deployment, of examples/NAME, unless an earlier section has made one.
+start_with() {
+  local host
+  [[ ! -e $example ]] || return 0
+  log "the first deployment, of examples/$1"
+  cp "$root/examples/$1/cluster.herd" "$example"
+  if [[ $1 == production ]]; then create_logins; fi
+  commit_example
+  new_clone
+  play
+  assert_clone_is_unchanged
+  query "create table notes as select 'kept' as text"
+  for host in "${agents[@]}"; do add_task_image "$host"; done
+}
+
+# --- What the users see ---
 
 # route HOST NAME PATH [CURL_OPTION…]: requests PATH from the route NAME of the proxy on HOST.
 route() {
   at_switch curl --silent --fail --max-time 10 --header "Host: $2.prod.example.com" \
     "http://$(address_of "$1")$3" "${@:4}"
 }
+
+# Prints the header with the operators' login, which must stay out of the process list.
+authorization() { echo "Authorization: Basic $(printf %s "$api_login" | base64 --wrap=0)"; }
+
+# console NAME PATH: requests PATH from Mesos, Marathon or Chronos, through a proxy and as an operator.
+console() { route ops100 "$1" "$2" --header @<(authorization); }
 
 query() {
   PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 at_switch psql -XAtq --host "$(address_of ops110)" \
@@ -82,11 +163,8 @@ tasks() {
 
 is_settled() { on workstation herdc status >"$WORK/status.log" 2>&1; }
 
-buffers=64
-
-# Asserts everything that a user of the cluster relies on.
-assert_cluster() {
-  local host before runs
+assert_pages() {
+  local host
   for host in "${machines[@]}"; do
     assert_equal "the pages of both tiers on $host" \
       "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" "$(
@@ -96,9 +174,15 @@ assert_cluster() {
     assert_equal "the row that the app reads, through $host" kept "$(route "$host" web /row)"
     assert_equal "the app's configuration, through $host" web.prod.example.com "$(route "$host" web /site)"
   done
+}
 
-  change cluster.herd "\"${buffers}MB\"" "\"$((++buffers))MB\""
-  deploy --build-network host
+# Asserts everything that a user of the cluster relies on.
+assert_cluster() {
+  local before runs
+  assert_pages
+
+  buffers=$((buffers + 1))
+  deploy_example herdc
   assert_equal "the row and the setting" "kept|${buffers}MB" \
     "$(query "select text, current_setting('shared_buffers') from notes")"
 
@@ -119,98 +203,26 @@ assert_cluster() {
   assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$runs")"
 }
 
-# Each prints the leader's host.
-leader_of_zookeeper() { for host in "${machines[@]}"; do on "$host" docker exec zookeeper bash -c \
-  'exec 3<>/dev/tcp/127.0.0.1/2181 && echo srvr >&3 && cat <&3' | sed -n "s/^Mode: leader/$host/p"; done; }
-leader_of_mesos-master() { route ops100 mesos /master/state-summary | jq -r .hostname; }
-leader_of_marathon() { route ops100 marathon /v2/leader | jq -r '.leader | split(":")[0]'; }
-leader_of_chronos() { route ops100 chronos /v1/scheduler/leader | jq -r '.leader | split(":")[0]'; }
-has_other_leader() { [[ $("leader_of_$1") =~ ^(ops|cow)[0-9]+$ && ${BASH_REMATCH[0]} != "$2" ]]; }
+# Asserts that each API refuses a client without the login, and accepts the operators.
+assert_logins() {
+  local pair host
+  for pair in mesos:/master/state marathon:/v2/apps chronos:/v1/scheduler/jobs; do
+    assert_equal "the status of ${pair%:*} without a login" 401 \
+      "$(route ops100 "${pair%:*}" "${pair#*:}" --output /dev/null --write-out '%{http_code}')"
+    console "${pair%:*}" "${pair#*:}" >/dev/null || fail "${pair%:*} refuses the login"
+  done
+  for host in ops100:5050/api/v1 ops100:5050/api/v1/scheduler cow202:5051/api/v1 cow202:5051/state; do
+    assert_equal "the status of $host without a login" 401 \
+      "$(on cow201 curl --silent --output /dev/null --write-out '%{http_code}' --data '{}' "http://$host")"
+  done
+  authorization | on cow201 curl --silent --fail --header @- http://cow202:5051/state >/dev/null ||
+    fail "an agent refuses the login"
 
-# kill_leader NAME: kills the processes of the leader's container, which Docker or Marathon then replaces.
-kill_leader() {
-  local host container=$1
-  host=$("leader_of_$1")
-  log "kill the leader of $1, on $host"
-  if [[ $1 == chronos ]]; then
-    container=$(tasks | awk -v host="$host" '$1 == host && $3 ~ /chronos/ { print $2 }')
-  fi
-  on "$host" kill -KILL "$(on "$host" docker inspect --format '{{.State.Pid}}' "$container")"
-  wait_for 300 "another leader of $1" has_other_leader "$1" "$host"
-  wait_for 300 "the cluster to recover" is_settled
+  run ops100 timeout 120 docker exec mesos-master sh -c \
+    'exec mesos-execute --master="$MESOS_ZK" --name=intruder --command=true 2>/dev/null'
+  assert_output 'is not authenticated'
+  assert_equal "the frameworks" "chronos marathon" \
+    "$(console mesos /master/frameworks | jq -r '[.frameworks[] | select(.active).principal] | sort | join(" ")')"
 }
 
-log "the first deployment"
-deploy --build-network host
-query "create table notes as select 'kept' as text"
-assert_cluster
-for host in "${agents[@]}"; do add_task_image "$host"; done
-assert_tasks
-
-for name in zookeeper mesos-master marathon chronos; do
-  kill_leader "$name"
-  assert_cluster
-done
-
-log "all hosts restart"
-for host in "${machines[@]}" "${agents[@]}"; do power_off "$host"; done
-for host in "${machines[@]}" "${agents[@]}"; do boot_server "$host" && go_online "$host"; done
-use_cluster_dns
-since=$SECONDS
-wait_for 900 "the cluster to recover" is_settled
-report "the cluster recovered $((SECONDS - since)) s after a restart of all hosts"
-assert_cluster
-assert_tasks
-
-log "a registry login, and passwords for Marathon and Chronos"
-stop "$registry_pid"
-start private-registry nsenter --net="$switch" docker-registry serve "$registry_config"
-change cluster.herd 'cluster factual-mesosphere {' "cluster factual-mesosphere {
-  login \"$private\" { username = \"ci\", password = registry-password }"
-change cluster.herd 'std.marathon.server {' 'std.marathon.server {
-  settings { http_credentials = marathon-login }'
-change cluster.herd 'std.chronos.app {' 'std.chronos.app {
-  settings { http_credentials = chronos-login, cassandra_password = chronos-login }'
-cat >>"$source/cluster.herd" <<'END'
-secret registry-password { from_env = "REGISTRY_PASSWORD" }
-secret marathon-login { from_env = "MARATHON_LOGIN" }
-secret chronos-login { from_env = "CHRONOS_LOGIN" }
-END
-leader=$(leader_of_marathon)
-while :; do
-  ps -eww -o args
-  sleep 0.5
-done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
-deploy --build-network host
-assert_equal "the Marathon that was updated last" "$leader" \
-  "$(awk '/marathon: replace \(/ { host = $1 } END { print host }' <<<"$output")"
-for host in "${agents[@]}"; do # the job's next run must pull its image
-  on "$host" sh -c 'docker container prune --force &&
-    docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
-done
-assert_cluster
-expect 0 workstation herdc status
-for pair in marathon:/v2/apps chronos:/v1/scheduler/jobs; do
-  ! route ops100 "${pair%:*}" "${pair#*:}" || fail "${pair%:*} responds without a login"
-  route ops100 "${pair%:*}" "${pair#*:}" --config <(echo "user = admin:$secret_marker-${pair%:*}") >/dev/null ||
-    fail "${pair%:*} refuses its login"
-done
-
-assert_no_secret "the process list" chronos.jar <"$WORK/processes"
-for host in "${machines[@]}"; do
-  for name in marathon mesos-master edge zookeeper; do on "$host" docker logs "$name" 2>&1; done
-  on "$host" journalctl
-done | assert_no_secret "the logs of the core hosts" mesosphere.marathon
-for host in "${agents[@]}"; do
-  on "$host" sh -c 'journalctl; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
-done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
-for address in "${machines[@]/%/:5050}" "${agents[@]/%/:5051}"; do # these ports are open only to the cluster's hosts
-  on cow201 curl --silent --location "http://$address/{flags,state,tasks,containers}" |
-    assert_no_secret "the endpoints of $address" work_dir
-done
-
-log "Marathon's password is removed"
-change cluster.herd 'settings { http_credentials = marathon-login }' ''
-change cluster.herd 'secret marathon-login { from_env = "MARATHON_LOGIN" }' ''
-deploy --build-network host
-route ops100 marathon /v2/apps >/dev/null || fail "Marathon still requires a login"
+sections production failures

@@ -39,8 +39,9 @@ engine_prepare() {
 engine_ping() { find_leader; }
 
 engine_connect() {
-  local app port_index password marathon marathon_password marathons tasks=''
-  read -r app port_index password marathon marathon_password marathons <<<"$1"
+  local app port_index password marathon marathon_password masters_login marathons tasks=''
+  read -r app port_index password marathon marathon_password masters_login marathons <<<"$1"
+  set_mesos_login "$masters_login" "$marathon"
   if [[ -z $given_address ]]; then
     use_server Marathon /v2/deployments
     use_credentials marathon-credentials "${marathon_password:--}" "$marathon"

@@ -2,7 +2,7 @@
 # The runs of a job.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import chronos/jobs common/messages launcher/current launcher/http launcher/json launcher/options launcher/process
-import common/untrusted launcher/state
+import common/untrusted launcher/retries launcher/state
 
 offer_seconds=15 # the time in which a queued run gets an offer, if an agent has room
 masters=''       # the HOST:PORT of the Mesos masters, separated by commas, if they are known
@@ -23,16 +23,17 @@ fetch_run_state() {
 }
 
 # Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
-last_task() {
+last_task() (
   local master
+  use_mesos_login
   for master in ${masters//,/ }; do
-    limit_download curl --disable --silent --fail --globoff --max-time 10 \
-      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" || continue
+    set_addresses "http://$master"
+    limit_download send '/master/tasks?limit=1000&order=des' --fail --max-time 10 >"$work/tasks" 2>/dev/null || continue
     query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
       | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
   done
   return 0
-}
+)
 
 is_overdue() {
   holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'

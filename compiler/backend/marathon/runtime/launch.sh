@@ -27,8 +27,9 @@ engine_prepare() { set_given_address "${given[marathon]-${HERD_MARATHON-}}"; }
 engine_ping() { find_leader; }
 
 engine_connect() {
-  local password urls
-  read -r password urls <<<"$1"
+  local password masters_login urls
+  read -r password masters_login urls <<<"$1"
+  set_mesos_login "$masters_login" "$scheduler"
   use_credentials credentials "$password"
   use_addresses "$given_address" "$urls"
 }

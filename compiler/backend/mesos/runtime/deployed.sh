@@ -2,10 +2,9 @@
 # The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
 # out both.
 #
-# With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with a further attribute, but cannot
-# change or remove one. So the attribute is constant, and does not depend on the apps. The policy stays too, because the
-# agent compares its flags with those of its first registration. Source: ClusterD 1.11.0-0.9.0,
-# src/slave/compatibility.cpp, and `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
+# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on the
+# apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
+# registration. Source: ClusterD 1.11.0-0.9.0, `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
 import agent/log agent/private_files agent/services agent/values common/messages common/this_host
 import mesos/differences mesos/values
 
@@ -25,7 +24,7 @@ choose_deployed_attribute() {
   if [[ -n $is_joining ]] && is_avoided && ! has_persistent_volumes; then
     leave_out_apps
   else
-    set_desired attributes "$(with_deployed_attribute "${desired[attributes]-}")"
+    set_desired attributes "${desired[attributes]:+${desired[attributes]};}$deployed_attribute"
   fi
 }
 

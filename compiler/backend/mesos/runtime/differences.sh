@@ -55,9 +55,6 @@ read_desired() {
 # set_desired FLAG VALUE
 set_desired() { desired[$1]=$2; }
 
-# with_deployed_attribute ATTRIBUTES: prints them, followed by the one that deployed.sh describes.
-with_deployed_attribute() { printf '%s\n' "${1:+$1;}$deployed_attribute"; }
-
 # Joins a directory of attributes or resources into one value, as the init wrapper does.
 joined() {
   local file text='' separator=''
@@ -176,8 +173,16 @@ report_differences() {
   done
 }
 
-gains_only_deployed_attribute() {
-  [[ -n $deployed_attribute && ${desired[attributes]-} == "$(with_deployed_attribute "${baseline[attributes]-}")" ]]
+# With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with further attributes, but cannot
+# change or remove one. Source: ClusterD 1.11.0-0.9.0, src/slave/compatibility.cpp.
+may_add_attributes() {
+  local attribute
+  local -a attributes
+  [[ ${desired[reconfiguration_policy]-} == additive ]] || return 1
+  IFS=';' read -ra attributes <<<"${baseline[attributes]-}"
+  for attribute in ${attributes[@]+"${attributes[@]}"}; do
+    [[ ";${desired[attributes]-};" == *";$attribute;"* ]] || return 1
+  done
 }
 
 # Prints the changed flags that require draining the agent.
@@ -185,7 +190,7 @@ draining_differences() {
   local name plain flag
   find_differences baseline || return 0
   for name in "${different[@]}"; do
-    if [[ $name == attributes ]] && gains_only_deployed_attribute; then
+    if [[ $name == attributes ]] && may_add_attributes; then
       continue
     fi
     plain=${name#\?}

@@ -2,7 +2,7 @@
 # The code of slaves/POOL/provision.sh for a Mesos agent.
 import agent/address agent/log agent/private_files agent/services agent/values common/files common/messages
 import common/project common/report common/this_host mesos/defaults mesos/deployed mesos/differences mesos/init
-import mesos/package mesos/registration mesos/values mesos/versions
+import mesos/logins mesos/package mesos/registration mesos/values mesos/versions
 
 spread=0                 # the value of --spread, until this run has waited
 drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
@@ -307,6 +307,7 @@ provision_main() {
   fi
   report_if_avoided
   read_private_entries
+  add_credential_files
   install_app_files
   if ((${#only_apps[@]} == 0)); then
     report_differences present

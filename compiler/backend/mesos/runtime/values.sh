@@ -6,5 +6,6 @@ master_endpoints=()
 flags=()
 draining=()
 deployed_attribute='' apps_require_attribute=''
+password_secret='' api_login_secret=''
 package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()

@@ -1,5 +1,9 @@
 // The steps for schedulers, their agents, and their apps and jobs.
 
+#include <fmt/format.h>
+
+#include <ranges>
+
 #include "compiler/deploy/executor/rollout/steps.h"
 
 namespace herdc::deploy {
@@ -26,12 +30,34 @@ void enable_fallbacks(const Deployment::Launcher& launcher, const Attempt& attem
   }
 }
 
+/// Returns a pool whose selected agents all wait for a manual step, if there is one. The new apps may need
+/// its change, and would then find no agent.
+std::optional<std::string> find_waiting_pool(const Rollout& rollout) {
+  std::map<std::string, Names> waiting_agents;
+  for (const auto& step : rollout.plan.stages | std::views::join) {
+    const auto* provision = std::get_if<ProvisionAgent>(&step.work);
+    if (provision != nullptr && provision->is_waiting) waiting_agents[provision->pool].insert(step.host);
+  }
+  const auto& scope = rollout.hosts.scope;
+  for (const auto& host : scope.cluster.hosts) {
+    const auto pool = waiting_agents.find(host.group);
+    if (pool != waiting_agents.end() && scope.hosts.contains(host.name) &&
+        !pool->second.contains(host.name)) {
+      waiting_agents.erase(pool);
+    }
+  }
+  if (waiting_agents.empty()) return std::nullopt;
+  return waiting_agents.begin()->first;
+}
+
 }  // namespace
 
 // --- Agents ---
 
 Outcome run(const ProvisionAgent&, const Attempt& attempt) {
-  return Outcome::accepting_manual_steps(attempt.host.provision_agent());
+  const auto answer = attempt.host.provision_agent();
+  std::get<ProvisionAgent>(attempt.step.work).is_waiting = answer.is_waiting();
+  return Outcome::accepting_manual_steps(answer);
 }
 
 Outcome run(const PruneAgent&, const Attempt& attempt) {
@@ -45,6 +71,12 @@ Outcome run(const MarkAgent& mark, const Attempt& attempt) {
 // --- Apps and jobs ---
 
 Outcome run(const Launch& launch, const Attempt& attempt) {
+  if (const auto pool = find_waiting_pool(attempt.rollout)) {
+    return Outcome::of(Answer::failure(fmt::format(
+        "no agent of {0} has received its change, so nothing was launched; do their manual steps, or "
+        "pass `--limit '!{0}'` to launch without that change",
+        *pool)));
+  }
   const auto answer = attempt.host.launch(*launch.launcher, launch.restarts, show_log(attempt));
   attempt.step.is_partly_done = !answer.ok();
   if (answer.ok()) enable_fallbacks(*launch.launcher, attempt);

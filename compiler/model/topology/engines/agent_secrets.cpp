@@ -10,6 +10,12 @@
 
 namespace herdc::topology {
 
+AgentLogins agent_logins(const model::Model& model, model::SlavesView pool) {
+  if (!pool.masters()) return {};
+  return {.password = secret_output(model, *pool.masters(), "agent_secret"),
+          .api_login = secret_output(model, *pool.masters(), "api_secret")};
+}
+
 std::vector<SecretUse> secret_uses(const model::Model& model, const model::Declaration& owner) {
   const auto app = model::as<model::AppView>(owner);
   const auto pool = model::as<model::SlavesView>(owner);
@@ -22,6 +28,10 @@ std::vector<SecretUse> secret_uses(const model::Model& model, const model::Decla
   for (const auto& [name, value] : app ? app.env() : pool.env()) add(value.as<model::DeclId>(), name);
   if (pool) {
     for (const auto& [registry, login] : logins_of(model, model.id_of(owner))) add(login.password(), "");
+    const auto logins = agent_logins(model, pool);
+    for (const auto& output : {logins.password, logins.api_login}) {
+      if (output) uses.push_back({output.secret, "", output.span});
+    }
   }
   return uses;
 }

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/model/topology/secret_outputs.h"
 #include "compiler/model/views.h"
 
 /// The secrets that provision.sh installs on agents, for apps and for the agents themselves.
@@ -18,8 +19,16 @@ struct SecretUse {
   Span span;
 };
 
+/// The logins that Mesos masters give their agents, with the outputs `agent_secret` and `api_secret`.
+struct AgentLogins {
+  SecretOutput password;   ///< of the principal `agent`
+  SecretOutput api_login;  ///< `user:password` that the HTTP API of an agent requires
+};
+
+AgentLogins agent_logins(const model::Model& model, model::SlavesView pool);
+
 /// Returns the uses in `secrets` and `env` of an app or a pool, except for secrets that Marathon stores. A
-/// pool also uses the passwords of the registries that it pulls from.
+/// pool also uses its `agent_logins`, and the passwords of the registries that it pulls from.
 std::vector<SecretUse> secret_uses(const model::Model& model, const model::Declaration& owner);
 
 /// Returns the directory on the agents that holds the app's `secrets/`, `config/` and `environment`.

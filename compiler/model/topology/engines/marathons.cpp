@@ -33,6 +33,10 @@ model::Typed<model::DeclId> api_password_of(const model::Model& model, model::De
   return {};
 }
 
+bool requires_login(const model::Model& model, model::PortView port) {
+  return port && port->key == "http" && api_password_of(model, port->owner);
+}
+
 model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration) {
   if (declaration.marathon_credentials()) return declaration.marathon_credentials();
   const auto marathons = marathons_of(model);

@@ -20,6 +20,9 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
 /// Returns the secret with the `user:password` that a Marathon or a Chronos requires, if any.
 model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler);
 
+/// Returns whether `port` is the HTTP port of a Marathon or a Chronos that requires a login.
+bool requires_login(const model::Model& model, model::PortView port);
+
 /// Returns the secret with which a proxy logs in to Marathon: its `marathon_credentials`, or else the
 /// password of the first Marathon that it routes to or polls. The result is empty if there is none.
 model::Typed<model::DeclId> marathon_login(const model::Model& model, model::ProxyView declaration);

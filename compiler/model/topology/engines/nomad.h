@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "compiler/model/topology/secret_outputs.h"
 #include "compiler/model/views.h"
 
 /// How launchers, proxies and Nomad clients reach the servers of a service with `provides = "nomad"`.
@@ -20,22 +21,14 @@ struct NomadAddress {
   std::vector<Span> origins;
 };
 
-/// The secret whose name is an output of the service. It is absent if there is no such output or secret.
-struct NomadSecret {
-  model::SecretView secret;
-  Span span;  ///< of the output
-
-  explicit operator bool() const { return bool(secret); }
-};
-
 /// The addresses and credentials of a Nomad service. Each certificate is a PEM file that includes its key.
 struct NomadServers {
   std::vector<NomadAddress> http, rpc;  ///< one for each host, or none if the service lacks the port
-  NomadSecret ca;                       ///< absent if the servers do not use TLS
-  NomadSecret server_certificate;       ///< for the servers, and for the launcher on their hosts
-  NomadSecret client_certificate;       ///< for Nomad clients
-  NomadSecret reader_certificate;       ///< for proxies, which send no token
-  NomadSecret token;                    ///< the management token; absent if the servers do not use ACLs
+  SecretOutput ca;                      ///< absent if the servers do not use TLS
+  SecretOutput server_certificate;      ///< for the servers, and for the launcher on their hosts
+  SecretOutput client_certificate;      ///< for Nomad clients
+  SecretOutput reader_certificate;      ///< for proxies, which send no token
+  SecretOutput token;                   ///< the management token; absent if the servers do not use ACLs
 };
 
 /// Returns whether a declaration is a service with `provides = "nomad"`.

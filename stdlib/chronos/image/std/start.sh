@@ -6,6 +6,7 @@
 #   CHRONOS_ZK             ZooKeeper servers that store the jobs: host:port,...
 #   CHRONOS_CLUSTER_NAME   Cluster name; optional
 #   CHRONOS_JAVA_OPTIONS   JVM options; optional
+#   CHRONOS_MESOS_PASSWORD Password with which Chronos logs in to the masters; optional
 #   SETTING_NAME           The flag --NAME. `true` passes a switch, and `false` omits it
 set -euo pipefail
 export LC_ALL=C
@@ -66,6 +67,11 @@ if [[ -n ${SETTING_ssl_keystore_password-} ]]; then
   export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
 fi
 unset SETTING_http_credentials SETTING_ssl_keystore_password
+# Chronos reads this password only from a file, and would take a final newline for a part of it.
+if [[ -n ${CHRONOS_MESOS_PASSWORD-} ]]; then
+  SETTING_mesos_authentication_secret_file=$(mktemp --tmpdir=/dev/shm)
+  printf %s "$CHRONOS_MESOS_PASSWORD" >"$SETTING_mesos_authentication_secret_file"
+fi
 # A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600
 # seconds.
 : "${SETTING_reconciliation_interval:=1}"

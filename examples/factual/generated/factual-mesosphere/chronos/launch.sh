@@ -11,9 +11,9 @@ own_marker=factual-mesosphere
 deployment_name=factual-mesosphere
 own_identity=factual-mesosphere// # cluster, environment and project
 
-# Schedulers: name, ID in Marathon, index of the API port, secret for the API, and the name, secret and URLs of Marathon.
+# Schedulers: name, ID in Marathon, index of the API port, secret for the API, and the name, secret, login for Mesos and URLs of Marathon.
 schedulers=(
-  'chronos /chronos 0 - marathon - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
+  'chronos /chronos 0 - marathon - - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -11,9 +11,9 @@ own_marker=factual-mesosphere
 deployment_name=factual-mesosphere
 own_identity=factual-mesosphere// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'marathon - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
+  'marathon - - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -207,16 +207,17 @@ fetch_run_state() {
 }
 
 # Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
-last_task() {
+last_task() (
   local master
+  use_mesos_login
   for master in ${masters//,/ }; do
-    limit_download curl --disable --silent --fail --globoff --max-time 10 \
-      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" || continue
+    set_addresses "http://$master"
+    limit_download send '/master/tasks?limit=1000&order=des' --fail --max-time 10 >"$work/tasks" 2>/dev/null || continue
     query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
       | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
   done
   return 0
-}
+)
 
 is_overdue() {
   holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'
@@ -289,8 +290,9 @@ engine_prepare() {
 engine_ping() { find_leader; }
 
 engine_connect() {
-  local app port_index password marathon marathon_password marathons tasks=''
-  read -r app port_index password marathon marathon_password marathons <<<"$1"
+  local app port_index password marathon marathon_password masters_login marathons tasks=''
+  read -r app port_index password marathon marathon_password masters_login marathons <<<"$1"
+  set_mesos_login "$masters_login" "$marathon"
   if [[ -z $given_address ]]; then
     use_server Marathon /v2/deployments
     use_credentials marathon-credentials "${marathon_password:--}" "$marathon"

@@ -322,14 +322,14 @@ engine_silent_hosts() {
   done
 }
 
-# Sends the further requests to the leading Mesos master, without Marathon's login.
+# Sends the further requests to the leading Mesos master.
 use_mesos() {
   local leader
   fetch info /v2/info '.marathon_config.mesos_leader_ui_url | test("^https?://[!-~]+$")'
   leader=$(query info .marathon_config.mesos_leader_ui_url)
   set_addresses "$leader"
   use_server Mesos /master/health
-  reset_login 'the masters require a login, so drain the agent manually'
+  use_mesos_login
 }
 
 # Writes all agents to $work/agents, and this one to $work/agent, or `null` if it is not registered.
@@ -758,8 +758,9 @@ engine_prepare() { set_given_address "${given[marathon]-${HERD_MARATHON-}}"; }
 engine_ping() { find_leader; }
 
 engine_connect() {
-  local password urls
-  read -r password urls <<<"$1"
+  local password masters_login urls
+  read -r password masters_login urls <<<"$1"
+  set_mesos_login "$masters_login" "$scheduler"
   use_credentials credentials "$password"
   use_addresses "$given_address" "$urls"
 }

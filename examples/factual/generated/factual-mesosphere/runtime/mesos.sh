@@ -31,6 +31,7 @@ master_endpoints=()
 flags=()
 draining=()
 deployed_attribute='' apps_require_attribute=''
+password_secret='' api_login_secret=''
 package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()
 
@@ -89,9 +90,6 @@ read_desired() {
 
 # set_desired FLAG VALUE
 set_desired() { desired[$1]=$2; }
-
-# with_deployed_attribute ATTRIBUTES: prints them, followed by the one that deployed.sh describes.
-with_deployed_attribute() { printf '%s\n' "${1:+$1;}$deployed_attribute"; }
 
 # Joins a directory of attributes or resources into one value, as the init wrapper does.
 joined() {
@@ -211,8 +209,16 @@ report_differences() {
   done
 }
 
-gains_only_deployed_attribute() {
-  [[ -n $deployed_attribute && ${desired[attributes]-} == "$(with_deployed_attribute "${baseline[attributes]-}")" ]]
+# With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with further attributes, but cannot
+# change or remove one. Source: ClusterD 1.11.0-0.9.0, src/slave/compatibility.cpp.
+may_add_attributes() {
+  local attribute
+  local -a attributes
+  [[ ${desired[reconfiguration_policy]-} == additive ]] || return 1
+  IFS=';' read -ra attributes <<<"${baseline[attributes]-}"
+  for attribute in ${attributes[@]+"${attributes[@]}"}; do
+    [[ ";${desired[attributes]-};" == *";$attribute;"* ]] || return 1
+  done
 }
 
 # Prints the changed flags that require draining the agent.
@@ -220,7 +226,7 @@ draining_differences() {
   local name plain flag
   find_differences baseline || return 0
   for name in "${different[@]}"; do
-    if [[ $name == attributes ]] && gains_only_deployed_attribute; then
+    if [[ $name == attributes ]] && may_add_attributes; then
       continue
     fi
     plain=${name#\?}
@@ -649,10 +655,9 @@ declare_masters() {
 # The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
 # out both.
 #
-# With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with a further attribute, but cannot
-# change or remove one. So the attribute is constant, and does not depend on the apps. The policy stays too, because the
-# agent compares its flags with those of its first registration. Source: ClusterD 1.11.0-0.9.0,
-# src/slave/compatibility.cpp, and `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
+# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on the
+# apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
+# registration. Source: ClusterD 1.11.0-0.9.0, `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
 
 # Tests whether apps with secrets or a `config` avoid this agent.
 is_avoided() { [[ -n $apps_require_attribute && ";${baseline[attributes]-};" != *";$deployed_attribute;"* ]]; }
@@ -670,7 +675,7 @@ choose_deployed_attribute() {
   if [[ -n $is_joining ]] && is_avoided && ! has_persistent_volumes; then
     leave_out_apps
   else
-    set_desired attributes "$(with_deployed_attribute "${desired[attributes]-}")"
+    set_desired attributes "${desired[attributes]:+${desired[attributes]};}$deployed_attribute"
   fi
 }
 
@@ -687,6 +692,38 @@ report_if_avoided() {
   fi
 }
 
+# ==== mesos/logins.sh =================================================================================================
+# The files that the flags `credential` and `http_credentials` name. No secret has a dot in its name, so they can be
+# among the agent's secrets. Source for their format: ClusterD 1.11.0-0.9.0, src/credentials/credentials.hpp.
+
+masters_login='' # the user:password with which the agent logs in to the masters, if it does
+
+# read_secret NAME: returns the value in REPLY. Fails if this run does not install that secret.
+read_secret() {
+  [[ -n ${private_sources[secrets/$1]-} ]] || return 1
+  REPLY=$(<"${private_sources[secrets/$1]}")
+}
+
+# print_credential USER:PASSWORD
+print_credential() {
+  local principal
+  json_string "${1%%:*}"
+  principal=$REPLY
+  json_string "${1#*:}"
+  printf '{"principal": %s, "secret": %s}' "$principal" "$REPLY"
+}
+
+# Registers the files. Must be called after read_private_entries.
+add_credential_files() {
+  if read_secret "$password_secret"; then
+    masters_login=agent:$REPLY
+    add_private_text secrets/credential.json "$(print_credential "$masters_login")"
+  fi
+  if read_secret "$api_login_secret"; then
+    add_private_text secrets/http_credentials.json "{\"credentials\": [$(print_credential "$REPLY")]}"
+  fi
+}
+
 # ==== mesos/registration.sh ===========================================================================================
 # The agent's registration with the masters.
 #
@@ -697,19 +734,27 @@ registration_seconds=120
 
 set_registration_seconds() { registration_seconds=$1; }
 
+# Prints the agent's login as a configuration of curl. A pipe keeps it out of the process list.
+print_login() {
+  if [[ -n $masters_login ]]; then
+    echo "header = \"Authorization: Basic $(printf %s "$masters_login" | base64 --wrap=0)\""
+  fi
+}
+
 # Prints `registered`, `unlisted`, `no leader`, or `unknown` if the list cannot be read. A master that is not the leader
 # responds with a redirect.
 registration() {
-  local url answer id pid="slave(1)@${desired[advertise_ip]-$ip}:${desired[advertise_port]-${desired[port]-5051}}"
+  local endpoint answer id
+  local pid="slave(1)@${desired[advertise_ip]-$ip}:${desired[advertise_port]-${desired[port]-5051}}"
   if ((registration_seconds == 0)) || ! jq --version &>/dev/null; then
     echo unknown && return
   fi
   id=$(readlink "$(checkpoint)") || true
-  for url in "${master_endpoints[@]/#/http://}" "${master_endpoints[@]/#/https://}"; do
-    answer=$(curl --silent --insecure --noproxy '*' --connect-timeout 2 --max-time 10 --write-out '\n%{http_code}' \
-      "$url/master/slaves" 9>&- | head -c "$((max_download_kib << 10))") || continue
+  for endpoint in "${master_endpoints[@]}"; do
+    answer=$(curl --silent --noproxy '*' --connect-timeout 2 --max-time 10 --write-out '\n%{http_code}' \
+      --config <(print_login) "http://$endpoint/master/slaves" 9>&- | head -c "$((max_download_kib << 10))") || continue
     case ${answer##*$'\n'} in
-      401 | 403 | 404) echo unknown && return ;; # the masters require a login, or are older than Mesos 0.22
+      401 | 403 | 404) echo unknown && return ;; # the masters require another login, or are older than Mesos 0.22
       200)
         # An agent that an operator is draining is connected, but not active.
         jq --raw-output --arg pid "$pid" --arg id "${id##*/}" \
@@ -1157,6 +1202,7 @@ provision_main() {
   fi
   report_if_avoided
   read_private_entries
+  add_credential_files
   install_app_files
   if ((${#only_apps[@]} == 0)); then
     report_differences present

@@ -8,10 +8,15 @@ set -uo pipefail
 
 readonly grace_seconds=300 seen=/tmp/chronos-registered
 
-get() { # HOST:PORT PATH
-  # shellcheck disable=SC2016 # the inner shell expands these
-  timeout 3 bash -c 'exec 3<>"/dev/tcp/${0/://}" &&
-    printf "GET %s HTTP/1.0\r\nHost: %s\r\n\r\n" "$1" "$0" >&3 && cat <&3' "$@" 2>/dev/null
+# get HOST:PORT PATH [USER:PASSWORD]: prints the response. The pipe keeps the password out of the process list.
+get() {
+  local login=''
+  if [[ -n ${3-} ]]; then
+    login="Authorization: Basic $(printf %s "$3" | base64 --wrap=0)"$'\r\n'
+  fi
+  # shellcheck disable=SC2016 # the inner shell expands this
+  printf 'GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n' "$2" "$1" "$login" |
+    timeout 3 bash -c 'exec 3<>"/dev/tcp/${0/://}" && cat >&3 && cat <&3' "$1" 2>/dev/null
 }
 
 fail() { echo "$1" && exit 1; }
@@ -21,9 +26,10 @@ fail() { echo "$1" && exit 1; }
   fail "Chronos does not respond"
 [[ -n ${CHRONOS_MASTERS-} ]] || exit 0
 
+mesos_login=${CHRONOS_MESOS_PASSWORD:+${SETTING_mesos_authentication_principal-}:$CHRONOS_MESOS_PASSWORD}
 for master in ${CHRONOS_MASTERS//,/ }; do
-  answer=$(get "$master" /master/state-summary)
-  [[ ! $answer =~ ^HTTP/1\..\ 40[13] ]] || exit 0 # the list cannot be read without a login
+  answer=$(get "$master" /master/state-summary "$mesos_login")
+  [[ ! $answer =~ ^HTTP/1\..\ 40[13] ]] || exit 0 # Chronos lacks a login that can read the list
   [[ $answer =~ ^HTTP/1\..\ 200 ]] || continue    # the others redirect to the leader
   # A framework's `active` follows its `name`. Source: ClusterD 1.11.0-0.9.0, src/master/readonly_handler.cpp.
   if grep -qP "\"name\":\"\\Q${SETTING_mesos_framework_name:-chronos}\\E\"((?!\"active\":).)*\"active\":true" \

@@ -11,9 +11,9 @@ own_marker=demo
 deployment_name=demo
 own_identity=demo// # cluster, environment and project
 
-# Schedulers: name, ID in Marathon, index of the API port, secret for the API, and the name, secret and URLs of Marathon.
+# Schedulers: name, ID in Marathon, index of the API port, secret for the API, and the name, secret, login for Mesos and URLs of Marathon.
 schedulers=(
-  'chronos /chronos 1 - marathon - http://10.0.0.1:8080'
+  'chronos /chronos 1 - marathon - - http://10.0.0.1:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

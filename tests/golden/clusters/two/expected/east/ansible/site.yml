@@ -77,7 +77,7 @@
   serial: 1
   gather_facts: false
   tags: [herd-cattle, herd-marathon]
-  roles: [{ role: herd, herd_name: "cattle", herd_kind: agent }]
+  roles: [{ role: herd, herd_name: "cattle", herd_kind: agent, herd_postpone_to: herd__waiting }]
 
 - name: Launch the apps and jobs on marathon
   hosts: herd_marathon__launch:!herd_stopped

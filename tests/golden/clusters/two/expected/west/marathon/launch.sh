@@ -11,9 +11,9 @@ own_marker=west
 deployment_name=west
 own_identity=west// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'marathon - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
+  'marathon - - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

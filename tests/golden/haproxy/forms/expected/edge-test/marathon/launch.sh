@@ -11,9 +11,9 @@ own_marker=edge-test
 deployment_name=edge-test
 own_identity=edge-test// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'marathon - http://127.0.2.1:18080 http://127.0.2.2:18080'
+  'marathon - - http://127.0.2.1:18080 http://127.0.2.2:18080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -11,9 +11,9 @@ own_marker=routing
 deployment_name=routing
 own_identity=routing// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'marathon - http://10.0.0.1:8080 http://10.0.0.2:8080'
+  'marathon - - http://10.0.0.1:8080 http://10.0.0.2:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

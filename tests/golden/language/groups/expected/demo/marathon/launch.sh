@@ -11,9 +11,9 @@ own_marker=demo
 deployment_name=demo
 own_identity=demo// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'marathon -'
+  'marathon - -'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -11,10 +11,10 @@ own_marker=demo
 deployment_name=demo
 own_identity=demo// # cluster, environment and project
 
-# Schedulers: name, secret for the API, URLs.
+# Schedulers: name, secret for the API, login for Mesos, URLs.
 schedulers=(
-  'east-marathon - http://10.1.0.1:8080 http://10.1.0.2:8080 http://10.1.0.3:8080'
-  'west-marathon - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
+  'east-marathon - - http://10.1.0.1:8080 http://10.1.0.2:8080 http://10.1.0.3:8080'
+  'west-marathon - - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -43,7 +43,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
-    farm.invalid/mesos:e7fc7e1a032c39e74cfe786c9ae48fcf
+    farm.invalid/mesos:938421d9b16199611f3e0c96c88f687c
   )
   host_names=(
     ops1:10.66.0.1

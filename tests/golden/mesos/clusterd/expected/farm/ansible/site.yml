@@ -23,7 +23,7 @@
   serial: 1
   gather_facts: false
   tags: [herd-cattle]
-  roles: [{ role: herd, herd_name: "cattle", herd_kind: agent }]
+  roles: [{ role: herd, herd_name: "cattle", herd_kind: agent, herd_postpone_to: herd__waiting }]
 
 - name: Remove what the commit no longer has, and check the result
   ansible.builtin.import_playbook: end.yml

@@ -29,7 +29,7 @@
   serial: 1
   gather_facts: false
   tags: [herd-nomad, herd-workers]
-  roles: [{ role: herd, herd_name: "workers", herd_kind: agent }]
+  roles: [{ role: herd, herd_name: "workers", herd_kind: agent, herd_postpone_to: herd__waiting }]
 
 - name: Launch the apps and jobs on nomad
   hosts: herd_nomad__launch:!herd_stopped

@@ -133,6 +133,11 @@ def routes_by_proxy_host(run, service):
     return prefixes
 
 
+def describe_pools(run):
+    return [{"name": pool.name, "hosts": pool.selected_hosts, "inventory_group": pool.inventory_group}
+            for pool in run.cluster.of_kind("agent") if pool.selected_hosts]
+
+
 def plan_step(run, step):
     """Returns the argument `step` of the operations `permit`, `update` and `resume` in host.py."""
     resource = step.resource
@@ -162,6 +167,7 @@ def plan_step(run, step):
         "was_healthy": step.is_healthy,
         "is_proxy": resource.proxy,
         "watch_seconds": int(resource.watch_seconds),
+        "pools": describe_pools(run) if resource.kind == "launcher" else [],
         "members": members,
         "peers": resource.selected_hosts,
         "drained": drained,

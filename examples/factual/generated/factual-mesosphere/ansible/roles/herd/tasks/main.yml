@@ -2,10 +2,12 @@
 # Deploys the service, agent pool or scheduler `herd_name` on this host. site.yml may also set:
 #
 #   herd_kind         `agent`, `launcher` or `login`, instead of `service`
-#   herd_postpone_to  the group for a host that has to wait for others; without it, the host waits for `herd_wait` seconds
+#   herd_postpone_to  the group for a host that has to wait; without it, the host waits for `herd_wait` seconds
 - name: Deploy {{ herd_name }}
   vars:
-    herd_step: "{{ herd_own.steps[herd_kind][herd_name] | combine({'may_postpone': herd_postpone_to != ''}) }}"
+    herd_step: >-
+      {{ herd_own.steps[herd_kind][herd_name]
+         | combine({'may_postpone': herd_postpone_to != '', 'waiting_agents': groups.herd__waiting | default([])}) }}
     herd_is_broken: "{{ herd_member.results | map(attribute='is_broken', default=false) | first | default(false) }}"
     herd_is_permitted: "{{ herd_permits.results | rejectattr('is_done', 'defined') | list | length == 0 }}"
   block:

@@ -5,6 +5,7 @@ ARG SOURCE_DATE_EPOCH=315619200
 
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+        jq \
         libsasl2-modules \
         tini \
     && rm -rf /var/lib/apt/lists/* \

@@ -31,6 +31,7 @@ class Resource:
     files: list
     secrets: list
     group: str = ""
+    inventory_group: str = ""
     command: list = ()
     claim: str = ""
     tags: list = ()

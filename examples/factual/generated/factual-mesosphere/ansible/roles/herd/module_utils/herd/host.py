@@ -281,11 +281,24 @@ def update(host, step):
         for line in answer.log.splitlines():
             host.note(message=f"{host.name}: {line}")
     elif step["kind"] == "agent":
-        note_manual_steps(host, host.call("run", host.release, *step["arguments"], accepted=(0, WAITING)))
+        answer = host.call("run", host.release, *step["arguments"], accepted=(0, WAITING))
+        note_manual_steps(host, answer)
+        if answer.status == WAITING:
+            return postpone(step, answer.summary["waiting"], outcome="postponed")
     else:
+        require_agents(step)
         host.call("launch", host.release, step["name"], *step["arguments"])
         host.note(done=step["workloads"])
     return {"changed": True, "outcome": "updated"}
+
+
+def require_agents(step):
+    """The new apps may need the change of a pool, and would then find no agent."""
+    for pool in step["pools"]:
+        if set(pool["hosts"]) <= set(step["waiting_agents"]):
+            raise Failure(f"No agent of {pool['name']} has received its change, so nothing was launched.",
+                          f"Do their manual steps, or pass `--limit '!{pool['inventory_group']}'` to launch without "
+                          "that change.")
 
 
 def update_service(host, step):
