@@ -57,10 +57,23 @@ class Production(Case):
                 ('logins             = "required"', "", "on a running one, first deploy"),
                 ("agent_password     = agent-password", "", "a secret of its own"),
                 ("= framework-password\n", "= agent-password\n", "a secret of its own"),
+                (MASTERS, MASTERS + " secrets = [deploy-key],", "use `+=`"),
+                (MASTERS, MASTERS + ' env { MESOS_CREDENTIALS = "/etc/logins" },', "sets MESOS_CREDENTIALS"),
+                ('only = "leader"', 'only = "leader", check = "/master/state"', "cannot show the leader"),
                 (MASTERS, MASTERS + ' frameworks = ["marathon"],', "the principal of Chronos")):
             with self.subTest(old=old):
                 errors = [one["message"] for one in self.findings((old, new)) if one["severity"] == "error"]
                 self.assertEqual([text in message for message in errors], [True], errors)
+
+    def test_other_masters_need_no_output_for_logins(self):
+        masters = EXAMPLE[EXAMPLE.index(MASTERS):EXAMPLE.index(MARATHON)]
+        own = """service mesos-master {
+          image = std.debian.image, on = ops, memory = 1GiB, cpus = 1, provides = "mesos-master", ports { http = 5050 }
+          secrets = [agent-password, framework-password], env { TOKEN = deploy-key, NAME = host.name }
+          output zk = "zk://ops100:2181/mesos"
+        }
+        """
+        self.assertEqual([one for one in self.findings((masters, own)) if one["severity"] == "error"], [])
 
     def test_the_plain_ports_stay_open(self):
         for block, setting, codes in (
@@ -70,6 +83,7 @@ class Production(Case):
                 (MASTERS, 'env { MESOS_IP = "127.0.0.1" }', ["HERD6227"]),
                 (MARATHON, "settings { disable_http = true }", ["HERD6227"]),
                 (MARATHON, 'env { MARATHON_DISABLE_HTTP = "" }', ["HERD6227"]),
+                (MARATHON, 'args = ["--disable_http"]', ["HERD6227"]),
                 (MARATHON, "settings { disable_http = false }", []),
                 (MARATHON, 'settings { http_address = "localhost" }', ["HERD6227"]),
                 (MARATHON, "settings { http_address = host.address }", []),

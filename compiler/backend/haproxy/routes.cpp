@@ -205,7 +205,13 @@ void select_role(RouteBuilder& builder) {
   }
   const bool is_old = target_version(builder.model, field::targets::mesos) < state_path_changed;
   builder.route.leader = true;
-  if (may_require_login(target_of(builder)) && !builder.source.check()) {
+  if (may_require_login(target_of(builder))) {
+    if (const auto path = builder.source.check()) {
+      builder.sink
+          .report(catalog::invalid_route_field, path.span(), "check", builder.route.label,
+                  "the masters have logins, so their state cannot show the leader")
+          .with_fix(diagnostics::removal_fix(path.span()));
+    }
     builder.route.check = {.path = "/master/redirect",
                            .expected = "",
                            .span = span,

@@ -7,6 +7,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/agents.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 
@@ -39,6 +40,8 @@ struct ClosingSetting {
   std::string_view unless = {};  ///< a switch that keeps the port open
 };
 
+constexpr std::string_view use_encryption =
+    "remove it, and use `encryption = true` in the cluster and `tls` in the proxy";
 constexpr std::string_view use_a_login = "remove it; to protect the port, set `api_login`";
 constexpr std::array closing_settings = {
     ClosingSetting{.provides = "mesos-master",
@@ -47,8 +50,7 @@ constexpr std::array closing_settings = {
                    .hint = "use `encryption = true` in the cluster instead, or also set "
                            "`LIBPROCESS_SSL_SUPPORT_DOWNGRADE = true`",
                    .unless = "LIBPROCESS_SSL_SUPPORT_DOWNGRADE"},
-    ClosingSetting{"marathon", "MARATHON_DISABLE_HTTP", is_on,
-                   "remove it, and use `encryption = true` in the cluster and `tls` in the proxy"},
+    ClosingSetting{"marathon", "MARATHON_DISABLE_HTTP", is_on, use_encryption},
     ClosingSetting{"mesos-master", "MESOS_IP", is_loopback, use_a_login},
     ClosingSetting{"marathon", "MARATHON_HTTP_ADDRESS", is_loopback, use_a_login},
     ClosingSetting{"chronos", "SETTING_http_address", is_loopback, use_a_login},
@@ -90,15 +92,22 @@ void check_plain_ports(const model::Model& model, DiagnosticSink& sink) {
     const auto setting = [&](std::string_view name) {
       return model::AnyView(topology::effective_env_value(model, *workload, name));
     };
+    const auto report = [&](model::AnyView value, std::string_view name, std::string_view hint) {
+      sink.report(catalog::closed_plain_port, value.span(), name, workload->path)
+          .about(workload->span)
+          .with_hint(std::string(hint));
+    };
     for (const auto& row : closing_settings) {
       if (workload.provides() != row.provides || is_on(setting(row.unless))) continue;
       for (const auto value : setting(row.variable).variants()) {
         if (!row.closes(value)) continue;
-        sink.report(catalog::closed_plain_port, value.span(), row.variable, workload->path)
-            .about(workload->span)
-            .with_hint(std::string(row.hint));
+        report(value, row.variable, row.hint);
         break;
       }
+    }
+    if (!topology::is_marathon(*workload)) continue;
+    for (const auto word : model::ServiceView(*workload).args()) {
+      if (word.text() == "--disable_http") report(word, "--disable_http", use_encryption);
     }
   }
 }

@@ -93,9 +93,9 @@ credentials_with() { # API_LOGIN
     --env={AGENT_PASSWORD_FILE=/usr/local/sbin/agent,FRAMEWORK_PASSWORD_FILE=/usr/local/sbin/framework} \
     --env={API_LOGIN_FILE=/usr/local/sbin/api,'FRAMEWORK_PRINCIPALS=one two'} "$(image master)" 2>&1
 }
-assert_equal "the logins" 'agent=a"\n one=f$x two=f$x admin=p:w' \
-  "$(credentials_with admin:p:w | jq -r '[.credentials[] | "\(.principal)=\(.secret)"] | join(" ")')"
-for login in password admin: :password two:password; do
+assert_equal "the logins" 'agent=a"\n one=f$x two=f$x admin=p w' \
+  "$(credentials_with 'admin:p w' | jq -r '[.credentials[] | "\(.principal)=\(.secret)"] | join(" ")')"
+for login in password admin: :password admin:p:w two:password; do
   expect 1 credentials_with "$login"
   assert_output 'mesos-master: ' /usr/local/sbin/api
 done
@@ -119,6 +119,9 @@ for line in MARATHON_{DISABLE_HA=,CHECKPOINT=,'FRAMEWORK_NAME=a b'}; do has "$li
 [[ $(grep -c ^MARATHON_ "$WORK/out") == 3 ]] || fail "unexpected flags: $(<"$WORK/out")"
 grep -q '^JAVA_TOOL_OPTIONS=.*context.minThreads=5' "$WORK/out" ||
   fail "the API would hang with one CPU: $(<"$WORK/out")"
+
+expect 1 "$docker" run --rm --network none --env MARATHON_HTTP_CREDENTIALS=password "$(image scheduler)"
+assert_output 'must be user:password'
 
 log "Marathon's health check logs in"
 port=$(free_port)
@@ -181,4 +184,6 @@ has "$flags --reconciliation_interval 1" # in a file, which keeps passwords out 
 settings+=('CHRONOS_CLUSTER_NAME=two words')
 chronos || fail "$(<"$WORK/out")"
 has "arguments: -jar /chronos/chronos.jar $flags --cluster_name two words --reconciliation_interval 1"
+settings+=(SETTING_http_credentials=password)
+if chronos || ! grep -q 'must be user:password' "$WORK/out"; then fail "Chronos would admit everyone: $(<"$WORK/out")"; fi
 log passed

@@ -51,7 +51,7 @@ END
 
 example=$WORK/example.herd # the source as a user would have it
 buffers=64                 # MB of PostgreSQL's shared buffers
-api_login="admin:$secret_marker-\"api\\:1"
+api_login="admin:$secret_marker-\"api\\1"
 
 edit_example() { change ../example.herd "$@"; } # OLD NEW
 
@@ -73,18 +73,14 @@ allow HERD4225 because "the test sets the name servers"
 END
 }
 
-# Creates the secrets of step 3 of docs/how-to/production.md.
-create_logins() {
-  adapt_example
-  expect 0 workstation herdc secret generate
-  echo "$api_login" | store_secret api-login
-}
-
-# Changes the passwords of the agents and the frameworks. A shell, JSON or curl would change them if it evaluated them.
-change_passwords() {
+# Stores $api_login, and new passwords for the agents and the frameworks. A shell, JSON or curl would change them if it
+# evaluated them.
+set_logins() {
   local name
+  adapt_example
+  echo "$api_login" | store_secret api-login
   for name in agent framework; do
-    echo "$secret_marker-$name-$RANDOM \"\$x\\n:" | store_secret "$name-password"
+    echo "$secret_marker-$name-$RANDOM \"\$x\\n" | store_secret "$name-password"
   done
 }
 
@@ -120,7 +116,7 @@ start_with() {
   [[ ! -e $example ]] || return 0
   log "the first deployment, of examples/$1"
   cp "$root/examples/$1/cluster.herd" "$example"
-  if [[ $1 == production ]]; then create_logins; fi
+  if [[ $1 == production ]]; then set_logins; fi
   commit_example
   new_clone
   play

@@ -87,11 +87,9 @@ edit_example 'cluster factual-mesosphere {' "cluster factual-mesosphere {
   login \"$private\" { username = \"ci\", password = registry-password }"
 echo 'secret registry-password {}' >>"$example"
 edit_example 'std.chronos.app {' 'std.chronos.app { settings { cassandra_password = registry-password },'
-adapt_example
-echo "$secret_marker-registry" | store_secret registry-password
 api_login+=-new
-echo "$api_login" | store_secret api-login
-change_passwords
+set_logins
+echo "$secret_marker-registry" | store_secret registry-password
 while :; do
   ps -eww -o args
   sleep 0.5

@@ -57,7 +57,7 @@ follow_guide 2
 measure encryption playbook
 
 follow_guide 3
-create_logins
+set_logins
 measure "known logins" playbook
 
 follow_guide 4
@@ -69,7 +69,7 @@ assert_logins
 
 edit_example '"required"' '"known"'
 measure "new passwords, step 1" herdc
-change_passwords
+set_logins
 edit_example '= "known"' '= "used"'
 measure "new passwords, step 2" herdc
 edit_example '= "used"' '= "required"'
