@@ -19,6 +19,7 @@ struct Play {
   std::string kind = {};          ///< "agent", "launcher" or "login"; empty for a service
   std::string postpones_to = {};  ///< the group for the hosts that have to wait
   bool is_serial = true;
+  bool is_retry = false;  ///< its hosts have been postponed once, so they wait a little before they are again
 };
 
 /// The Ansible tags that select each service, agent pool and scheduler, by its name.

@@ -24,11 +24,23 @@ Play play_for(const std::string& name, Span span, std::string_view purpose, std:
 
 /// Adds a play for each host of a service in turn, and one for the hosts that had to wait. The second one is
 /// there even if no host can be postponed, so that an edit of a service leaves site.yml as it is.
-void add_rolling_plays(Play play, std::vector<Play>& plays) {
-  play.postpones_to = play.group + "_later";
+///
+/// A gate needs a third play, because it makes the leader wait for the others, which may come after it in the
+/// second one.
+void add_rolling_plays(Play play, bool is_gated, std::vector<Play>& plays) {
+  const auto title = play.title, group = play.group;
+  play.postpones_to = group + "_later";
   plays.push_back(play);
-  play.title += " on the hosts that had to wait";
+
+  play.title = title + " on the hosts that had to wait";
+  play.group = std::exchange(play.postpones_to, is_gated ? group + "_last" : "");
+  play.is_retry = is_gated;
+  plays.push_back(play);
+  if (!is_gated) return;
+
+  play.title = title + " on its leader, and on the hosts that had to wait again";
   play.group = std::exchange(play.postpones_to, "");
+  play.is_retry = false;
   plays.push_back(std::move(play));
 }
 
@@ -46,7 +58,7 @@ void add_update_plays(const Deployment::Service& service, Span span, std::vector
     plays.push_back(std::move(update));
   } else {
     if (service.is_proxy) update.title = fmt::format("Start or repair the proxy {}", name);
-    add_rolling_plays(std::move(update), plays);
+    add_rolling_plays(std::move(update), service.is_gated, plays);
   }
 }
 
@@ -107,7 +119,8 @@ std::vector<Play> plays_of(const model::Model& model, const Deployment& deployme
   for (const auto& service : deployment.services) {
     if (!service.is_proxy) continue;
     const auto title = "Update the routes of " + service.name;
-    add_rolling_plays(play_for(service.name, model[service.id].span, "reload", title), plays);
+    add_rolling_plays(play_for(service.name, model[service.id].span, "reload", title), service.is_gated,
+                      plays);
   }
   for (const auto& service : deployment.services) {
     if (service.is_monitoring) add_update_plays(service, model[service.id].span, plays);
@@ -134,6 +147,7 @@ artifact::Lines print_playbook(const std::vector<Play>& plays, const Tags& tags,
     auto role = fmt::format("role: herd, herd_name: \"{}\"", play.name);
     if (!play.kind.empty()) role += ", herd_kind: " + play.kind;
     if (!play.postpones_to.empty()) role += ", herd_postpone_to: " + play.postpones_to;
+    if (play.is_retry) role += ", herd_is_retry: true";
 
     lines.add("", play.span)
         .add("- name: " + play.title, play.span)

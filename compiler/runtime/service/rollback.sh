@@ -114,7 +114,8 @@ set_aside_failed() {
     remove_container --force "$service.failed" || true
   fi
   # A container that keeps crashing accepts the update only now. Without it, it would start with dockerd.
-  { disable_restart "$service" && rename_container "$service" "$service.failed"; } || remove_container --force "$service"
+  { disable_restart "$service" && rename_container "$service" "$service.failed"; } ||
+    remove_container --force "$service"
 }
 
 # is_set_aside ID: tests whether a container is SERVICE.failed. ID may be empty.

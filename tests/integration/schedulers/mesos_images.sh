@@ -185,5 +185,5 @@ settings+=('CHRONOS_CLUSTER_NAME=two words')
 chronos || fail "$(<"$WORK/out")"
 has "arguments: -jar /chronos/chronos.jar $flags --cluster_name two words --reconciliation_interval 1"
 settings+=(SETTING_http_credentials=password)
-if chronos || ! grep -q 'must be user:password' "$WORK/out"; then fail "Chronos would admit everyone: $(<"$WORK/out")"; fi
+if chronos || ! grep -q 'must be user:password' "$WORK/out"; then fail "Chronos has started: $(<"$WORK/out")"; fi
 log passed

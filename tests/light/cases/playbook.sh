@@ -44,4 +44,4 @@ assert_equal "the page" v1 "$(page ops110)"
 on ops100 docker exec db touch /rows/first
 cp "$source/cluster.herd" "$WORK/deployed.herd"
 
-sections pins pull handovers outcomes judgement secrets data
+sections pins pull handovers outcomes judgement leader secrets data

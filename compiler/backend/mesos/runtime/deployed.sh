@@ -2,8 +2,8 @@
 # The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
 # out both.
 #
-# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on the
-# apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
+# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on
+# the apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
 # registration. Source: ClusterD 1.11.0-0.9.0, `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
 import agent/log agent/private_files agent/services agent/values common/messages common/this_host
 import mesos/differences mesos/values

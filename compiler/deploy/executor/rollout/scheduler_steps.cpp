@@ -1,10 +1,9 @@
 // The steps for schedulers, their agents, and their apps and jobs.
 
-#include <fmt/format.h>
-
 #include <ranges>
 
 #include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/formats/artifact/advice.h"
 
 namespace herdc::deploy {
 namespace {
@@ -72,10 +71,10 @@ Outcome run(const MarkAgent& mark, const Attempt& attempt) {
 
 Outcome run(const Launch& launch, const Attempt& attempt) {
   if (const auto pool = find_waiting_pool(attempt.rollout)) {
-    return Outcome::of(Answer::failure(fmt::format(
-        "no agent of {0} has received its change, so nothing was launched; do their manual steps, or "
-        "pass `--limit '!{0}'` to launch without that change",
-        *pool)));
+    return Outcome::of(Answer::failure(artifact::advice(
+        "no agent of {} has received its change, so nothing was launched; do their manual steps, or "
+        "pass `--limit {}` to launch without that change",
+        *pool, "!" + *pool)));
   }
   const auto answer = attempt.host.launch(*launch.launcher, launch.restarts, show_log(attempt));
   attempt.step.is_partly_done = !answer.ok();

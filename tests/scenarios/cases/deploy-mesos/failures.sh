@@ -112,7 +112,8 @@ for host in "${agents[@]}"; do
   on "$host" sh -c 'journalctl; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
 done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
 for address in "${machines[@]/%/:5050}" "${agents[@]/%/:5051}"; do # these ports are open only to the cluster's hosts
-  authorization | on cow201 curl --silent --location-trusted --header @- "http://$address/{flags,state,tasks,containers}" |
+  authorization |
+    on cow201 curl --silent --location-trusted --header @- "http://$address/{flags,state,tasks,containers}" |
     assert_no_secret "the endpoints of $address" work_dir
 done
 for path in /v2/info /v2/apps; do console marathon "$path"; done | assert_no_secret "Marathon's API" mesos_leader_ui_url
