@@ -200,7 +200,7 @@ shows "no agent of cattle has received its change.* .--limit '!cattle'"
 shows 'drain this agent'
 marathon_runs 'exec chronos, sleep 1002'
 with_one_drained=(deploy --yes --provision-option=cow2=--drained)
-herdc 0 "${with_one_drained[@]}"
+herdc 1 "${with_one_drained[@]}" # the other two still differ from the source
 marathon_runs 'exec chronos, sleep 1004'
 cp "$WORK/before.herd" cluster.herd
 herdc 0 "${with_one_drained[@]}"

@@ -626,9 +626,11 @@ herd_hosts:
     herd_kea__update_later: {}
     herd_marathon__launch: {}
     herd_marathon__update: {}
+    herd_marathon__update_last: {}
     herd_marathon__update_later: {}
     herd_mesos_master__start: {}
     herd_mesos_master__update: {}
+    herd_mesos_master__update_last: {}
     herd_mesos_master__update_later: {}
     herd_ops:
       hosts:
@@ -646,5 +648,6 @@ herd_hosts:
     herd_schedulers: {}
     herd_zookeeper__start: {}
     herd_zookeeper__update: {}
+    herd_zookeeper__update_last: {}
     herd_zookeeper__update_later: {}
 herd_stopped: {}

@@ -44,7 +44,7 @@ definition() {
     --health-start-period=120s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
-    registry.example.com:5000/marathon:b9e0b16e574da1ff69581296bdcf9aee@sha256:run-herdc-lock
+    registry.example.com:5000/marathon:98e8a2f0084af50603edb5e380dce940@sha256:run-herdc-lock
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'
   host_network_ports=(

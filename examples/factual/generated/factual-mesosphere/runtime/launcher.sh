@@ -1427,8 +1427,8 @@ set_login() {
   login="$1 = \"${value//\"/\\\"}\""
 }
 
-# find_secret SECRET SERVICE: prints the path of a secret of a scheduler, or fails.
-find_secret() {
+# find_credential SECRET SERVICE: prints the path of a secret of a scheduler, or fails.
+find_credential() {
   local secret=$1 service=$2 path
   for path in "${secret_files[$secret]-}" "${HERD_SECRETS:+$HERD_SECRETS/$secret}" \
     "${path_of[secrets]/<service>/$service}/$secret" "${path_of['env-secrets']/<service>/$service}/$secret"; do
@@ -1440,10 +1440,10 @@ find_secret() {
   return 1
 }
 
-# credential SECRET [SERVICE]: like find_secret, but exits on failure, and prints nothing if SECRET is `-`.
+# credential SECRET [SERVICE]: like find_credential, but exits on failure, and prints nothing if SECRET is `-`.
 credential() {
   local secret=$1 service=${2-$scheduler}
-  if [[ $secret == - ]] || find_secret "$secret" "$service"; then
+  if [[ $secret == - ]] || find_credential "$secret" "$service"; then
     return 0
   fi
   abort "$could_not_run" "cannot read the secret $secret;" \
@@ -1482,7 +1482,7 @@ set_mesos_login() {
 use_mesos_login() {
   local file
   reset_login "the masters require a login, which this script takes from a host of Marathon"
-  if [[ $mesos_login == *:* ]] && file=$(find_secret "${mesos_login##*:}" "$mesos_login_owner"); then
+  if [[ $mesos_login == *:* ]] && file=$(find_credential "${mesos_login##*:}" "$mesos_login_owner"); then
     set_login user "${mesos_login%:*}:$(<"$file")"
   fi
 }

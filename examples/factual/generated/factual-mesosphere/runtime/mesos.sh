@@ -655,8 +655,8 @@ declare_masters() {
 # The attribute of an agent that has had a deployment. Apps with secrets or a `config` require it, so --join leaves
 # out both.
 #
-# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on the
-# apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
+# A running agent can only gain attributes; see `may_add_attributes`. So this one is constant, and does not depend on
+# the apps. `reconfiguration_policy = additive` stays too, because the agent compares its flags with those of its first
 # registration. Source: ClusterD 1.11.0-0.9.0, `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
 
 # Tests whether apps with secrets or a `config` avoid this agent.
@@ -698,10 +698,10 @@ report_if_avoided() {
 
 masters_login='' # the user:password with which the agent logs in to the masters, if it does
 
-# read_secret NAME: returns the value in REPLY. Fails if this run does not install that secret.
-read_secret() {
-  [[ -n ${private_sources[secrets/$1]-} ]] || return 1
-  REPLY=$(<"${private_sources[secrets/$1]}")
+# read_own_secret NAME: returns the value in REPLY. Fails if this run does not install that secret.
+read_own_secret() {
+  [[ -n ${private_sources["secrets/$1"]-} ]] || return 1
+  REPLY=$(<"${private_sources["secrets/$1"]}")
 }
 
 # print_credential USER:PASSWORD
@@ -715,11 +715,11 @@ print_credential() {
 
 # Registers the files. Must be called after read_private_entries.
 add_credential_files() {
-  if read_secret "$password_secret"; then
+  if read_own_secret "$password_secret"; then
     masters_login=agent:$REPLY
     add_private_text secrets/credential.json "$(print_credential "$masters_login")"
   fi
-  if read_secret "$api_login_secret"; then
+  if read_own_secret "$api_login_secret"; then
     add_private_text secrets/http_credentials.json "{\"credentials\": [$(print_credential "$REPLY")]}"
   fi
 }

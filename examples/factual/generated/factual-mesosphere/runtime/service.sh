@@ -6158,13 +6158,14 @@ roll_back_replacement() {
 # Stops the new container, and frees the service's name by renaming it to SERVICE.failed. Removing it now would prolong
 # the outage, because its log is read first. Fails if it still has the name.
 set_aside_failed() {
-  local is_disabled=yes # otherwise it would start with dockerd, and take the ports
-  disable_restart "$service" || is_disabled=''
+  disable_restart "$service" || true
   change_container stop "$service" || true
   if exists "$service.failed"; then
     remove_container --force "$service.failed" || true
   fi
-  { [[ -n $is_disabled ]] && rename_container "$service" "$service.failed"; } || remove_container --force "$service"
+  # A container that keeps crashing accepts the update only now. Without it, it would start with dockerd.
+  { disable_restart "$service" && rename_container "$service" "$service.failed"; } ||
+    remove_container --force "$service"
 }
 
 # is_set_aside ID: tests whether a container is SERVICE.failed. ID may be empty.

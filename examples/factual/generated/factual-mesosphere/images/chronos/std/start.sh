@@ -67,6 +67,9 @@ if [[ -n ${SETTING_ssl_keystore_password-} ]]; then
   export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
 fi
 unset SETTING_http_credentials SETTING_ssl_keystore_password
+# With a malformed login, Chronos would log an error and then admit everyone (mesosphere/chaos, HttpModule.scala).
+[[ ${MESOSPHERE_HTTP_CREDENTIALS-user:password} =~ ^[^:]+:[^:]+$ ]] ||
+  die "the login for the HTTP API must be user:password, with no further colon"
 # Chronos reads this password only from a file, and would take a final newline for a part of it.
 if [[ -n ${CHRONOS_MESOS_PASSWORD-} ]]; then
   SETTING_mesos_authentication_secret_file=$(mktemp --tmpdir=/dev/shm)

@@ -3,6 +3,13 @@
 # switch (mesosphere/marathon 9ee9f3c, Main.scala, envToArgs). This script translates `true` and `false` to switches.
 set -euo pipefail
 
+# With a malformed login, Marathon would log an error and then admit everyone (api/HttpModule.scala).
+login=${MARATHON_HTTP_CREDENTIALS-${MESOSPHERE_HTTP_CREDENTIALS-user:password}}
+if [[ ! $login =~ ^[^:]+:[^:]+$ ]]; then
+  echo 'marathon: the login for the HTTP API must be user:password, with no further colon' >&2
+  exit 1
+fi
+
 for name in "${!MARATHON_@}"; do
   case $name=${!name} in
     "$name"=true) export "$name=" ;;

@@ -49,22 +49,22 @@ require_volume() {
   die "nothing is mounted at $1: the replicated log needs a volume"
 }
 
-# Prints the file of --credentials. The master keeps only one password for a principal, and uses it for all protocols.
+# Prints the file of --credentials. The master keeps one password for a principal, and uses it for all protocols. Its
+# HTTP API refuses a password with a colon (ClusterD 1.11.0-0.9.0, 3rdparty/libprocess/src/authenticator.cpp).
 print_credentials() {
-  jq --null-input --rawfile agent "$AGENT_PASSWORD_FILE" --rawfile framework "$FRAMEWORK_PASSWORD_FILE" \
-    --rawfile api "$API_LOGIN_FILE" '
-    def fail(message): "mesos-master: \(message)\n" | halt_error(1);
-    def login(name; password): {principal: name, secret: (password | rtrimstr("\n"))};
+  local agent framework operator
+  agent=$(<"$AGENT_PASSWORD_FILE") framework=$(<"$FRAMEWORK_PASSWORD_FILE") operator=$(<"$API_LOGIN_FILE")
+  [[ $agent != *:* ]] || die "the password in $AGENT_PASSWORD_FILE must not contain a colon"
+  [[ $framework != *:* ]] || die "the password in $FRAMEWORK_PASSWORD_FILE must not contain a colon"
+  [[ $operator =~ ^[^:]+:[^:]+$ ]] || die "$API_LOGIN_FILE must contain user:password, with no further colon"
+  [[ " agent $FRAMEWORK_PRINCIPALS " != *" ${operator%:*} "* ]] ||
+    die "the user in $API_LOGIN_FILE must not be the principal of the agents or of a framework"
 
-    [login("agent"; $agent), login($ENV.FRAMEWORK_PRINCIPALS | splits(" "); $framework)] as $clients
-    | ($api | split(":") | login(.[0] // ""; .[1:] | join(":"))) as $operator
-    | if $operator.principal == "" or $operator.secret == "" then
-        fail("\($ENV.API_LOGIN_FILE) must contain user:password")
-      elif any($clients[]; .principal == $operator.principal) then
-        fail("the user in \($ENV.API_LOGIN_FILE) must not be the principal of the agents or of a framework")
-      else
-        {credentials: ($clients + [$operator])}
-      end'
+  AGENT=$agent FRAMEWORK=$framework OPERATOR=$operator jq --null-input '{credentials: [
+    {principal: "agent", secret: $ENV.AGENT},
+    {principal: ($ENV.FRAMEWORK_PRINCIPALS | splits(" ")), secret: $ENV.FRAMEWORK},
+    ($ENV.OPERATOR | split(":") | {principal: .[0], secret: .[1]})
+  ]}'
 }
 
 : "${MESOS_ZK:?must be set}" "${MESOS_QUORUM:?must be set}" "${MESOS_WORK_DIR:?must be set}"
@@ -78,7 +78,6 @@ require_address MESOS_ADVERTISE_IP "$MESOS_ADVERTISE_IP"
 require_volume "${MESOS_WORK_DIR%/}"
 
 if [[ -n ${AGENT_PASSWORD_FILE-} ]]; then
-  [[ -z ${MESOS_CREDENTIALS-} ]] || die "MESOS_CREDENTIALS would replace the passwords of \`logins\`; remove it"
   MESOS_CREDENTIALS=$(mktemp --tmpdir=/dev/shm) # in memory, and readable only by this user
   export MESOS_CREDENTIALS
   print_credentials >"$MESOS_CREDENTIALS"

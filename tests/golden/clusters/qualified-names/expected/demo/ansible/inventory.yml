@@ -37,5 +37,6 @@ herd_hosts:
         ansible_control_path_dir: "~/.ansible/cp/cceb3f203e74"
     herd_zookeeper__start: {}
     herd_zookeeper__update: {}
+    herd_zookeeper__update_last: {}
     herd_zookeeper__update_later: {}
 herd_stopped: {}

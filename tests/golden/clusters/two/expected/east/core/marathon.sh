@@ -46,7 +46,7 @@ definition() {
     --health-start-period=120s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
-    registry.east.example.com:5000/marathon:b304e0c47044caf6c724bb3f829e1f02
+    registry.east.example.com:5000/marathon:af610df81210a31430682a5d48c48365
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'
   host_names=(

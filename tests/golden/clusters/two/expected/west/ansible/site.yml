@@ -36,6 +36,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-zookeeper]
+  roles: [{ role: herd, herd_name: "zookeeper", herd_postpone_to: herd_zookeeper__update_last, herd_is_retry: true }]
+
+- name: Update zookeeper on its leader, and on the hosts that had to wait again
+  hosts: herd_zookeeper__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-zookeeper]
   roles: [{ role: herd, herd_name: "zookeeper" }]
 
 - name: Start the stopped members of mesos-master together
@@ -56,6 +63,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-mesos-master]
+  roles: [{ role: herd, herd_name: "mesos-master", herd_postpone_to: herd_mesos_master__update_last, herd_is_retry: true }]
+
+- name: Update mesos-master on its leader, and on the hosts that had to wait again
+  hosts: herd_mesos_master__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-mesos-master]
   roles: [{ role: herd, herd_name: "mesos-master" }]
 
 - name: Update marathon
@@ -67,6 +81,13 @@
 
 - name: Update marathon on the hosts that had to wait
   hosts: herd_marathon__update_later:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-marathon]
+  roles: [{ role: herd, herd_name: "marathon", herd_postpone_to: herd_marathon__update_last, herd_is_retry: true }]
+
+- name: Update marathon on its leader, and on the hosts that had to wait again
+  hosts: herd_marathon__update_last:!herd_stopped
   serial: 1
   gather_facts: false
   tags: [herd-marathon]

@@ -42,7 +42,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
-    registry.west.example.com:5000/mesos:938421d9b16199611f3e0c96c88f687c
+    registry.west.example.com:5000/mesos:d262ec95a5db15110b452a22e91b2dd1
   )
   host_names=(
     west-ops1:10.2.0.1

@@ -15,6 +15,7 @@ herd_hosts:
     herd_cattle__provision: {}
     herd_masters__start: {}
     herd_masters__update: {}
+    herd_masters__update_last: {}
     herd_masters__update_later: {}
     herd_ops:
       hosts:
@@ -32,5 +33,6 @@ herd_hosts:
     herd_schedulers: {}
     herd_zookeeper__start: {}
     herd_zookeeper__update: {}
+    herd_zookeeper__update_last: {}
     herd_zookeeper__update_later: {}
 herd_stopped: {}

@@ -22,6 +22,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-zookeeper]
+  roles: [{ role: herd, herd_name: "zookeeper", herd_postpone_to: herd_zookeeper__update_last, herd_is_retry: true }]
+
+- name: Update zookeeper on its leader, and on the hosts that had to wait again
+  hosts: herd_zookeeper__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-zookeeper]
   roles: [{ role: herd, herd_name: "zookeeper" }]
 
 - name: Start the stopped members of masters together
@@ -39,6 +46,13 @@
 
 - name: Update masters on the hosts that had to wait
   hosts: herd_masters__update_later:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-masters]
+  roles: [{ role: herd, herd_name: "masters", herd_postpone_to: herd_masters__update_last, herd_is_retry: true }]
+
+- name: Update masters on its leader, and on the hosts that had to wait again
+  hosts: herd_masters__update_last:!herd_stopped
   serial: 1
   gather_facts: false
   tags: [herd-masters]

@@ -43,7 +43,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
-    farm.invalid/mesos:938421d9b16199611f3e0c96c88f687c
+    farm.invalid/mesos:d262ec95a5db15110b452a22e91b2dd1
   )
   host_names=(
     ops1:10.66.0.1

@@ -5,6 +5,7 @@ herd_hosts:
     herd_nomad__launch: {}
     herd_nomad__start: {}
     herd_nomad__update: {}
+    herd_nomad__update_last: {}
     herd_nomad__update_later: {}
     herd_ops:
       hosts:

@@ -22,6 +22,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-nomad]
+  roles: [{ role: herd, herd_name: "nomad", herd_postpone_to: herd_nomad__update_last, herd_is_retry: true }]
+
+- name: Update nomad on its leader, and on the hosts that had to wait again
+  hosts: herd_nomad__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-nomad]
   roles: [{ role: herd, herd_name: "nomad" }]
 
 - name: Provision the agents of workers

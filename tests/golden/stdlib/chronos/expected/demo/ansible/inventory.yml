@@ -7,6 +7,7 @@ herd_hosts:
     herd_keeper__update_later: {}
     herd_marathon__launch: {}
     herd_marathon__update: {}
+    herd_marathon__update_last: {}
     herd_marathon__update_later: {}
     herd_master__update: {}
     herd_master__update_later: {}

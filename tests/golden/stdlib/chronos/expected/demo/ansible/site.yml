@@ -44,6 +44,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-marathon]
+  roles: [{ role: herd, herd_name: "marathon", herd_postpone_to: herd_marathon__update_last, herd_is_retry: true }]
+
+- name: Update marathon on its leader, and on the hosts that had to wait again
+  hosts: herd_marathon__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-marathon]
   roles: [{ role: herd, herd_name: "marathon" }]
 
 - name: Launch the apps and jobs on marathon

@@ -23,5 +23,6 @@ herd_hosts:
     herd_schedulers: {}
     herd_zookeeper__start: {}
     herd_zookeeper__update: {}
+    herd_zookeeper__update_last: {}
     herd_zookeeper__update_later: {}
 herd_stopped: {}

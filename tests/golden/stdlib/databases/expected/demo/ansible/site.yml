@@ -36,6 +36,13 @@
   serial: 1
   gather_facts: false
   tags: [herd-zookeeper]
+  roles: [{ role: herd, herd_name: "zookeeper", herd_postpone_to: herd_zookeeper__update_last, herd_is_retry: true }]
+
+- name: Update zookeeper on its leader, and on the hosts that had to wait again
+  hosts: herd_zookeeper__update_last:!herd_stopped
+  serial: 1
+  gather_facts: false
+  tags: [herd-zookeeper]
   roles: [{ role: herd, herd_name: "zookeeper" }]
 
 - name: Update exporter

@@ -3,11 +3,13 @@
 #
 #   herd_kind         `agent`, `launcher` or `login`, instead of `service`
 #   herd_postpone_to  the group for a host that has to wait; without it, the host waits for `herd_wait` seconds
+#   herd_is_retry     true if the host has been postponed before, so that it waits a little before it is again
 - name: Deploy {{ herd_name }}
   vars:
     herd_step: >-
       {{ herd_own.steps[herd_kind][herd_name]
-         | combine({'may_postpone': herd_postpone_to != '', 'waiting_agents': groups.herd__waiting | default([])}) }}
+         | combine({'may_postpone': herd_postpone_to != '', 'is_retry': herd_is_retry,
+                    'waiting_agents': groups.herd__waiting | default([])}) }}
     herd_is_broken: "{{ herd_member.results | map(attribute='is_broken', default=false) | first | default(false) }}"
     herd_is_permitted: "{{ herd_permits.results | rejectattr('is_done', 'defined') | list | length == 0 }}"
   block:

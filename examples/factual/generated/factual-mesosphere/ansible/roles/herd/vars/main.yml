@@ -6,6 +6,7 @@ ansible_pipelining: true # noqa: var-naming
 # Some plays and tasks override these. A host could set a variable that is undefined, by returning it as a fact.
 herd_kind: service
 herd_postpone_to: ""
+herd_is_retry: false
 herd_failed_calls: []
 
 herd_tree: "{{ role_path | dirname | dirname | dirname }}"

@@ -22,6 +22,7 @@ WAITING = 3  # the exit status of a script if another host or a person has to ac
 LOCKED = 4
 RETRY_SECONDS = 5
 FIRST_GATE_SECONDS = 2  # another host may need its update before a gate can open
+RETRY_GATE_SECONDS = 20  # in which the member that was updated before has usually caught up
 SHOWN_LOG_LINES = 8
 
 
@@ -222,6 +223,13 @@ def postpone(step, reason, **details):
     return {"waiting": reason, **details}
 
 
+def patience(host, step):
+    """Returns the seconds for which a step waits for the other hosts, before it is postponed or fails."""
+    if not step["may_postpone"]:
+        return host.wait
+    return min(host.wait, RETRY_GATE_SECONDS) if step["is_retry"] else 0
+
+
 def examine_member(host, step):
     """A member may have broken since the plan, as through an earlier step. It then skips the built-in gate."""
     return {"is_broken": bool(host.attempt("member", host.release, step["name"]).summary["broken"])}
@@ -229,7 +237,7 @@ def examine_member(host, step):
 
 def permit(host, step):
     """Checks a member of the built-in gate, drains the step's host in the proxies, and stops its predecessors."""
-    deadline = time.monotonic() + (0 if step["may_postpone"] else host.wait)
+    deadline = time.monotonic() + patience(host, step)
     while reason := find_objection(host, step):
         if time.monotonic() >= deadline:
             return postpone(step, reason)
@@ -304,7 +312,7 @@ def require_agents(step):
 def update_service(host, step):
     name = step["name"]
     stop_predecessors(host, step)
-    gate_seconds = FIRST_GATE_SECONDS if step["may_postpone"] else host.wait
+    gate_seconds = max(FIRST_GATE_SECONDS, patience(host, step))
     answer = host.attempt("update", host.release, name, f"--wait={host.wait}", f"--gate-wait={gate_seconds}",
                           *step["arguments"])
     if answer.status != 0:
