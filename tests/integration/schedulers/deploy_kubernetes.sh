@@ -16,7 +16,8 @@ mkdir "$WORK/project"
 cd "$WORK/project"
 cp "$integration/schedulers/deploy_kubernetes.herd" cluster.herd
 cp "$root/examples/factual/herd.lock" .
-import_busybox "docker.io/library/debian@$(jq -r 'first(.bases[])' herd.lock)"
+digest=$(jq -r '.bases | to_entries[] | select(.key | test("trixie")).value' herd.lock)
+import_busybox "docker.io/library/debian@$digest"
 export HOME=$WORK
 
 herdc() { # STATUS WORD...

@@ -55,7 +55,7 @@ cp "$integration/schedulers/mesos_images/cluster.herd" .
 jq --arg url "http://127.0.0.1:$port/mesos.deb" --arg digest "sha256:$(sha256sum <"$WORK/www/mesos.deb" | cut -c -64)" \
   '{version, debs: (.debs | map_values(. + {$url, $digest}))}' "$root/tests/support/herd.lock" >herd.lock
 mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock --update >/dev/null
+HOME=$WORK/home "$HERDC" lock --refresh "docker.io/${debian#*/}" >/dev/null # replaces the pin that herdc ships
 "$HERDC" build --quiet
 build() { generated/stack/images/build.sh --network host >"$WORK/build.log" 2>&1; }
 

@@ -187,13 +187,13 @@ assert_cluster() {
   wait_for 180 "the job's output" printed_since "$runs"
 
   before=$(
-    tasks | grep -v /debian:
+    tasks | grep -v /debian
     instances zookeeper mesos-master marathon edge
   )
   deploy --build-network host
   assert_matches '^No changes\.'
   assert_equal "the containers" "$before" "$(
-    tasks | grep -v /debian:
+    tasks | grep -v /debian
     instances zookeeper mesos-master marathon edge
   )"
   assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$runs")"
@@ -214,9 +214,9 @@ assert_logins() {
   authorization | on cow201 curl --silent --fail --header @- http://cow202:5051/state >/dev/null ||
     fail "an agent refuses the login"
 
-  run ops100 timeout 120 docker exec mesos-master sh -c \
-    'exec mesos-execute --master="$MESOS_ZK" --name=intruder --command=true 2>/dev/null'
-  assert_output 'is not authenticated'
+  expect 1 ops100 timeout 120 docker exec --user root mesos-master sh -c \
+    'exec mesos-execute --master="$MESOS_ZK" --name=intruder --command=true'
+  assert_output '401 Unauthorized'
   assert_equal "the frameworks" "chronos marathon" \
     "$(console mesos /master/frameworks | jq -r '[.frameworks[] | select(.active).principal] | sort | join(" ")')"
 }

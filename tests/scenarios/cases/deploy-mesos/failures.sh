@@ -50,6 +50,7 @@ racks_of() {
 runs_in() { [[ $(racks_of "$1") == "$2" ]]; } # APP RACKS
 
 log "a rack is lost"
+edit_example 'instances = 3' 'instances = 2' # of Chronos, which must fit on the other agents during the drain below
 cat >>"$example" <<'END'
 app three {
   image     = std.debian.image
@@ -75,9 +76,9 @@ wait_for 600 "the cluster to recover" is_settled
 assert_equal "the racks of three tasks, after the rack has returned" "a b c" "$(racks_of three)"
 
 log "an agent is drained"
-expect 0 workstation herdc drain "$spare" --yes
+expect 0 workstation herdc drain "$spare"
 assert_empty "the tasks of the drained agent" on "$spare" docker ps --quiet
-expect 0 workstation herdc undrain "$spare" --yes
+expect 0 workstation herdc undrain "$spare"
 wait_for 600 "the cluster to recover" is_settled
 
 log "a registry login, and new values for all logins in one deployment"
@@ -87,6 +88,7 @@ edit_example 'cluster factual-mesosphere {' "cluster factual-mesosphere {
   login \"$private\" { username = \"ci\", password = registry-password }"
 echo 'secret registry-password {}' >>"$example"
 edit_example 'std.chronos.app {' 'std.chronos.app { settings { cassandra_password = registry-password },'
+edit_example 'instances = 3' 'instances = 0' # of the app `three`, which uses the job's image
 api_login+=-new
 set_logins
 echo "$secret_marker-registry" | store_secret registry-password
