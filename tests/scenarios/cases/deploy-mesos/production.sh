@@ -1,5 +1,5 @@
 # examples/factual gets racks, encryption and logins by the edits of docs/how-to/production.md, and then new passwords.
-# Meanwhile, clients read through the proxies, and the database keeps its task.
+# Meanwhile, clients read through the proxies. The app must answer every request, and the database must keep its task.
 
 # keep_reading NAME PATH TEXT: requests PATH from each proxy in turn. Prints NAME, and whether the response has TEXT.
 keep_reading() {
@@ -28,6 +28,7 @@ measure() {
   report "$1 ($2, $((SECONDS - since)) s), failed requests: $(awk '
     { all[$1]++; failed[$1] += $2 == "failed" }
     END { for (name in all) printf "%s %d of %d; ", name, failed[name], all[name] }' "$WORK/requests")"
+  assert_empty "the failed requests of the app" awk '/^web failed/' "$WORK/requests"
   expect 0 workstation herdc status
 }
 
