@@ -294,10 +294,18 @@ def update(host, step):
         if answer.status == WAITING:
             return postpone(step, answer.summary["waiting"], outcome="postponed")
     else:
-        require_agents(step)
-        host.call("launch", host.release, step["name"], *step["arguments"])
-        host.note(done=step["workloads"])
+        launch(host, step)
     return {"changed": True, "outcome": "updated"}
+
+
+def launch(host, step):
+    require_agents(step)
+    answer = host.attempt("launch", host.release, step["name"], *step["arguments"])
+    if answer.status != 0:
+        # The end of the log may have only the changes of the rollback, without its cause.
+        errors = [f"{host.name}: {line}" for line in answer.log.split("\n") if line.startswith("launch")]
+        raise Failure(*(errors or host.explain(answer)))
+    host.note(done=step["workloads"])
 
 
 def require_agents(step):
