@@ -14,8 +14,8 @@ play 2 # nothing changes, but that is no success
 assert_output 'has no healthy server'
 undo_edits
 
-log "a version crashes after its checks have passed"
-change cluster.herd '"independent"' '"independent", args = ["sh", "-c", "sleep 8; exit 1"]'
+log "a version crashes after its checks have passed" # and within the default time of the watch
+change cluster.herd '"independent"' '"independent", args = ["sh", "-c", "sleep 8; exit 1"], remove ready'
 play 2
 assert_output 'ops100: db: it has crashed after its update'
 undo_edits
