@@ -81,13 +81,16 @@ std::set<std::string> racks_of_machines(const Model& model) {
 std::set<std::string> all_racks(const Model& model) {
   auto racks = racks_of_machines(model);
   if (racks.empty()) return racks;  // no member has a known rack
-  const auto nomad_clients =
-      topology::nomad_clients_of(model, model::all_on<model::SlavesView>(model, "nomad"));
-  for (const auto& agents : {topology::agents_of(model), nomad_clients}) {
-    for (const auto& agent : agents) {
-      if (agent.attributes.contains("rack")) racks.insert(agent.attributes.at("rack"));
+  for (const auto pool : all<model::SlavesView>(model)) {
+    for (const auto host : model.hosts_of(model.id_of(*pool))) {
+      const auto attributes = model::host_attributes(model, pool, host);
+      if (attributes.contains("rack")) racks.insert(model::scalar_text(attributes.at("rack")).value_or(""));
     }
   }
+  for (const auto& agent : topology::agents_of(model)) {  // these may have it in a flag instead
+    if (agent.attributes.contains("rack")) racks.insert(agent.attributes.at("rack"));
+  }
+  racks.erase("");
   return racks;
 }
 

@@ -58,9 +58,9 @@ void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
   if (!model::unauthenticated(model, *app) || topology::requires_login(model, app.ports()["http"])) return;
   if (may_listen) {
     sink.report(catalog::unrestrictable_port, app->span, app->path)
-        .with_hint(app.provides() == "chronos" ? "set `api_login` to a secret with `user:password`"
-                                               : "`allow_from` cannot restrict the ports of an app; keep the "
-                                                 "agents on a private network");
+        .with_hint(
+            "if it is Chronos, set `api_login`; otherwise keep the agents on a private network, because "
+            "`allow_from` cannot restrict the ports of an app");
   }
   for (const auto rule : app.ingress()) {
     sink.report(catalog::open_route, rule.span(), *rule.host(), app->path)
