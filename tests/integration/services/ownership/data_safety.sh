@@ -59,7 +59,7 @@ for mount in /srv/rows /srv /srv/rows/inner; do
   logged "the running container shop-db-1 writes to $mount"
   call 0 probe '' '' "$release" 'service:db=core/db.sh --dry-run'
   reported '.error // "" | contains("shop-db-1")'
-  expect 1 "$docker" container inspect db
+  assert_empty "the container of db" "$docker" ps --all --quiet --filter 'name=^db$'
   "$docker" rm --force shop-db-1 >/dev/null
 done
 pet reader --volume /srv/rows:/db:ro

@@ -106,7 +106,7 @@ expect 0 "$sent/tree/images/gc.sh"
 compile staging 's/(service db|job dump)/&3/; s|/srv/|/srv/other-|'
 expect 0 "$core/box-up.sh" --remove db2
 HERD_SECRETS=$sent/secrets expect 0 "$core/box-up.sh" --prune
-expect 1 "$docker" inspect db2
+assert_empty "the container of db2" "$docker" ps --all --quiet --filter 'name=^db2$'
 expect 0 "$docker" inspect stranger twin "tiny:$(printf %032d 1)"
 expect 0 test -e /etc/x
 assert_undisturbed

@@ -9,7 +9,7 @@ declare_previous 'previous { at = ["ops90:/srv/rows"], data = "restore" }'
 change cluster.herd 'echo backup >/data/note' 'touch /data/part; exit 7'
 refused 'restoring the backup with job fill' herdc deploy --yes
 assert_output 'store: not done on ops100'
-expect 1 ops100 docker container inspect db
+assert_empty "the container of db" on ops100 docker ps --all --quiet --filter 'name=^db$'
 
 log "the next attempt restores the backup"
 change cluster.herd 'touch /data/part; exit 7' 'echo backup >/data/note'
