@@ -72,3 +72,17 @@ check_routes() { # ENTRY EXCUSED STATUS
     lb       | lb/dies,ops2 | 0
 END
 }
+
+@test "a server of a working route gets time to return" {
+  write_table "$TABLE" plain=half
+  write_table "$GENERATED/haproxy/lb.routes" plain=half
+  use_fake_haproxy
+  set_haproxy 'servers=half/ops1 half/ops2'
+  deploy note_failures lb
+  set_haproxy half/ops2.health=DOWN
+  stub sleep 'SECONDS=$((SECONDS + 10)); ((SECONDS < 60)) || echo "ha[half/ops2.health]=UP" >>"$FAKE/haproxy"'
+  deploy verify_routes 30 '' lb
+  assert_status 1
+  deploy verify_routes 120 '' lb
+  assert_status 0
+}
