@@ -2682,7 +2682,7 @@ verify_services() {
 # verify_routes SECONDS EXCUSED PROXY[/BACKEND]...: does the same for all routes of a proxy, or for one. EXCUSED is a
 # comma-separated list of the hosts and the PROXY/BACKENDs that may be down.
 verify_routes() {
-  local seconds=$1 excused=$2 entry proxy only
+  local seconds=$1 excused=$2 entry proxy only deadline
   local -a backends
   for entry in "${@:3}"; do
     IFS=/ read -r proxy only _ <<<"$entry"
@@ -2691,8 +2691,11 @@ verify_routes() {
     [[ -z $only || -e $work/failures.$proxy ]] || continue
     mapfile -t backends < <(print_expected_backends "$proxy" "$only" "$excused")
     ((${#backends[@]} > 0)) || continue
+    deadline=$((SECONDS + seconds))
     await_new_checks "$proxy" "$seconds" "${backends[@]}"
-    has_no_new_failure "$proxy" check_backends "$proxy" "$excused" "${backends[@]}" || die_of_new_failures "$proxy"
+    # A server of a working route may be restarting, as Marathon's leader does after the masters.
+    wait_until "$((deadline - SECONDS))" \
+      has_no_new_failure "$proxy" check_backends "$proxy" "$excused" "${backends[@]}" || die_of_new_failures "$proxy"
   done
 }
 
