@@ -132,6 +132,11 @@ class Logs(Case):
                            OUTPUT="[[ $* != *--follow* ]] || while at 0 line; do sleep 0.1; done")
         self.assertEqual(result.out, "line\n")
 
+    def test_following_a_silent_service_leaves_no_process(self):
+        stop_and_wait = '"$@" & until [ -e started ]; do sleep 0.1; done; kill $!; timeout 20 flock held true'
+        self.logs("lone", "--follow", shell=stop_and_wait,
+                  OUTPUT="[[ $* != *--follow* ]] || flock held sh -c 'touch started; sleep 40'")
+
     def test_control_characters_are_escaped(self):
         result = self.logs("lone", OUTPUT=r"at 0 $'a\e[2J\tb\rc\xff\r'")
         self.assertEqual(result.out, "a\\u{1b}[2J\tb\\u{d}c\\xff\n")

@@ -15,14 +15,16 @@ if [ "$mode" = plain ]; then
   exit
 fi
 
-# Without a terminal, a closed connection sends no signal, so the end of the input does.
+# Without a terminal, a closed connection sends no signal, so the end of the input does. It goes to a process group,
+# because a silent child of the command, such as `docker logs`, would stay.
 if [ "$mode" = stream ]; then
   exec 3<&0
-  "$@" 2>&1 </dev/null &
+  setsid "$@" 2>&1 </dev/null &
   command=$!
   {
+    trap '' HUP TERM
     cat <&3
-    kill "$command"
+    kill -s TERM -- "-$command"
   } >/dev/null 2>&1 &
   wait "$command" && echo "$success" >&2
   exit
