@@ -92,7 +92,6 @@ class KeaBuilder {
             Document::joined(fmt::format("{} - {}", address_text(pool.first), address_text(pool.last)),
                              {range.span(), network.block.subnet().span()});
         auto& server = document.object_at(model_.hosts[pool.server].name, on.span());
-        server.span = range.span();
         server.object_at("pools", range.span()).put(cidr(network), std::move(entry));
       }
     }

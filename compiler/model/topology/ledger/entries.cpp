@@ -86,8 +86,7 @@ class LedgerBuilder {
            .kind = Kind::host,
            .host = model_.hosts[host].name,
            .value = model_.hosts[host].address,
-           .span = service.on().span(),
-           .place_span = model_.hosts[host].span});
+           .span = service.on().span()});
       add_ports(service, host);
     }
     add_survivors(service);
@@ -105,8 +104,7 @@ class LedgerBuilder {
            .subject = fmt::format("{}{}/{}", port->number, range, port->protocol),
            .host = model_.hosts[host].name,
            .value = port->address == model::everywhere ? "" : port->address,
-           .span = entry.span,
-           .place_span = model_.hosts[host].span});
+           .span = entry.span});
     }
   }
 

@@ -40,7 +40,7 @@ struct Entry {
   std::string subject = {}, host = {}, value = {}, name = {};
   /// For data on a scheduler, whose name is in `host`: where the scheduler puts it. That counts instead.
   std::string site = {};
-  /// The sources of the entry, and of the address, mount point or path in it. Neither is stored or compared.
+  /// The sources of the entry, and of the mount point or path in it. Neither is stored or compared.
   Span span = {}, place_span = {};
 
   bool is_data() const { return kind == Kind::data || kind == Kind::unconfirmed; }
