@@ -13,7 +13,7 @@ assert_empty "the container of db" on ops100 docker ps --all --quiet --filter 'n
 
 log "the next attempt restores the backup"
 change cluster.herd 'touch /data/part; exit 7' 'echo backup >/data/note'
-expect 0 workstation herdc build
+expect 0 workstation herdc build --images # the failed deployments have recorded no build
 commit restore
 deploy_clone
 assert_note ops100 backup
