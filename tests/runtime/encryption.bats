@@ -154,6 +154,14 @@ check_unanswered() { # NEW_BYTES SETTING STATUS
   check_unanswered 0 '' 0 # it has stopped since its handshake
 }
 
+@test "an idle link may renew its handshake after its keys have expired" {
+  connect
+  printf '%s\n' "$(key X) $((EPOCHSECONDS - 205))" "$(key Y) $((EPOCHSECONDS - 300))" >"$FAKE/handshakes"
+  operate report_tunnel --checks
+  assert_output 'no handshake with ops3'
+  refute_output 'no handshake with ops2'
+}
+
 @test "a new key is used only once the peers get it" {
   key b >"$FAKE/next-key"
   write_settings key_generation=2

@@ -827,8 +827,9 @@ end_build() { end_arrival "build.for-$token"; }
 # The caller runs each operation on all hosts before it starts the next one.
 
 readonly handshake_wait_seconds=30
-# WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
-readonly max_handshake_age_seconds=180
+# WireGuard rejects the keys of a handshake after three minutes. An idle link may renew them only with the next
+# keepalive, 25 s later, and repeats a lost attempt every 5 s. Source: its white paper, section 6.
+readonly max_handshake_age_seconds=240
 # A peer that has received data sends a packet within ten seconds, whatever its firewall does with that data. Source:
 # section 6.5.
 readonly keepalive_wait_seconds=12
