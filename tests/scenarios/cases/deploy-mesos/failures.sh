@@ -76,6 +76,8 @@ wait_for 600 "the cluster to recover" is_settled
 assert_equal "the racks of three tasks, after the rack has returned" "a b c" "$(racks_of three)"
 
 log "an agent is drained"
+edit_example 'instances = 3' 'instances = 0' # of the app `three`, which needs all racks, and uses the job's image
+deploy_example herdc
 expect 0 workstation herdc drain "$spare"
 assert_empty "the tasks of the drained agent" on "$spare" docker ps --quiet
 expect 0 workstation herdc undrain "$spare"
@@ -88,7 +90,6 @@ edit_example 'cluster factual-mesosphere {' "cluster factual-mesosphere {
   login \"$private\" { username = \"ci\", password = registry-password }"
 echo 'secret registry-password {}' >>"$example"
 edit_example 'std.chronos.app {' 'std.chronos.app { settings { cassandra_password = registry-password },'
-edit_example 'instances = 3' 'instances = 0' # of the app `three`, which uses the job's image
 api_login+=-new
 set_logins
 echo "$secret_marker-registry" | store_secret registry-password
