@@ -128,9 +128,13 @@ add_task_image() {
     tar -C .. -c bin | docker import - busybox:test' >/dev/null
 }
 
-# Asserts that a task of each containerizer runs, and is killed if it exceeds its memory limit.
+# memory_kills HOST: prints the number of processes that the host's kernel has killed for lack of memory.
+memory_kills() { over_ssh "$1" 'cat /proc/vmstat' | awk '$1 == "oom_kill" { print $2 }'; }
+
+# assert_tasks HOST: asserts that a task of each containerizer runs, and is killed if it exceeds its memory limit. All
+# agents share the kernel of HOST.
 assert_tasks() {
-  local kind pair
+  local kind pair kills
   for kind in docker mesos; do
     for pair in 16:TASK_FINISHED 400:TASK_FAILED; do # MiB that the task uses, and its last state
       local -a options=(
@@ -140,10 +144,14 @@ assert_tasks() {
       if [[ $kind == docker ]]; then
         options+=(--docker_image=busybox:test)
       fi
+      kills=$(memory_kills "$1")
       run ops100 timeout 300 docker exec --user root mesos-master sh -c \
         'exec mesos-execute --master="$MESOS_ZK" "$@" 2>/dev/null' - --name=probe "${options[@]}"
       assert_output "${pair#*:}"
-      if [[ $pair != *FINISHED ]]; then
+      if [[ $output == *REASON_EXECUTOR_TERMINATED* ]]; then
+        # The kernel may choose the executor, and the agent may notice its end before the limit.
+        (($(memory_kills "$1") > kills)) || fail "the executor has ended, but not for lack of memory: $output"
+      elif [[ $pair != *FINISHED ]]; then
         assert_matches 'status 137|REASON_CONTAINER_LIMITATION_MEMORY'
       fi
     done

@@ -108,17 +108,17 @@ assert_equal "the tasks of the first app" "$first_tasks" "$(tasks_of public)"
 assert_equal "the number of tasks of the second app" 1 "$(tasks_of private | wc -l)"
 assert_equal "the version of cgroups" cgroup2fs "$(over_ssh "$agent" 'stat --file-system --format %T /sys/fs/cgroup')"
 add_task_image "$agent"
-assert_tasks
+assert_tasks "$agent"
 
 log "a reboot"
 downtime=(--allow-downtime 'public,private')
 expect 0 workstation herdc reboot --limit "$agent" --yes --wait 900 "${downtime[@]}"
 wait_for 600 "the agent to register" on workstation herdc status
 assert_deployed
-assert_tasks
+assert_tasks "$agent"
 
 log "a reinstallation"
 expect 0 workstation herdc reinstall "$agent" --yes "${slow[@]}" "${downtime[@]}"
 assert_secret
 add_task_image "$agent"
-assert_tasks
+assert_tasks "$agent"

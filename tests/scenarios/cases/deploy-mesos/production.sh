@@ -36,7 +36,7 @@ follow_guide() { "$harness/python/follow_guide.py" "$root/docs/how-to/production
 
 start_with factual
 assert_cluster
-assert_tasks
+assert_tasks cow201
 
 clients=()
 while read -r name path text; do
