@@ -169,8 +169,8 @@ def test_idle_connections_of_one_client(guarded):
         release(held)
 
 
-def test_threads(guarded, plain):
-    for proxy, threads in ((plain, 1), (guarded, 3)):
+def test_threads(guarded, start_proxy):
+    for proxy, threads in ((guarded, 1), (start_proxy("threaded"), 3)):
         assert f"Nbthread: {threads}\n" in ask("show info", proxy.run), f"{proxy.name} does not have {threads} threads"
 
 
