@@ -78,10 +78,11 @@ tasks_of() { # APP
 }
 runs_task() { tasks_of "$1" | grep TASK_RUNNING; } # APP
 
+# Asserts that exactly one container has the secret. The other app has no such file, and may be listed first.
 assert_secret() {
+  local read_secrets='for id in $(docker ps --quiet); do docker exec $id cat /run/secrets/token || true; done'
   wait_for 900 "the app with a secret" runs_task private
-  assert_equal "the secret in its task" "$secret_marker" \
-    "$(over_ssh "$agent" 'for id in $(docker ps --quiet); do docker exec $id cat /run/secrets/token 2>/dev/null; done')"
+  assert_equal "the secret in its task" "$secret_marker" "$(over_ssh "$agent" "$read_secrets")"
 }
 
 # Asserts that the agent has gained the attribute without registering as another agent, which would lose its tasks.
