@@ -1,12 +1,13 @@
 # Rotates each secret of the standard library's components. The new value must work, and the old one must not.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
 
-# A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad, and those of the
-# alerts, which all restart Alertmanager, by light/alerts. Their exporter is the component `node` below.
-# Nomad's `ca-key` reaches no host.
+# A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad, those of Mesos and its
+# frameworks by scenarios/deploy-mesos, and those of the alerts, which all restart Alertmanager, by light/alerts. Their
+# exporter is the component `node` below. Nomad's `ca-key` reaches no host.
 covered=(
   backup:{ca,credentials,key} etcd:ca_key nginx:deploy_key postgres:{password,roles} prometheus:{password,password}
   valkey:password nomad:{ca,ca-key,client-tls,gossip-key,reader-tls,server-tls,token}
+  mesos:{agent_password,api_login,framework_password} marathon:api_login chronos:api_login
   prometheus:{heartbeat,login,node-login,node_password,password,password,secrets,slack,smtp_password,webhook}
 )
 declared=$(grep -oP '^ *(param \K\S+(?= *: [a-z(]*secret\b)|secret \K[a-z-]+)' "$root"/stdlib/*/*.herd)
