@@ -135,6 +135,14 @@ check_broken() { # STATE IS_BROKEN
 END
 }
 
+@test "a stopped member is not broken, although Docker calls it unhealthy" {
+  write_service web "$run_flags checked:1" "$gated"
+  web
+  docker fake set web state=exited health=unhealthy
+  web --status --json
+  assert_equal null "$(jq .broken <<<"$stdout")"
+}
+
 @test "a repaired member that lacks a quorum is kept, and leaves the lock to the others" {
   write_service web "$run_flags --env=FAKE=unhealthy checked:1" "$gated"
   web --wait=0

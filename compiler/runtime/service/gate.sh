@@ -56,9 +56,6 @@ is_leader() {
 # is_gated ID: tests whether stopping an inspected container needs the gate's approval.
 is_gated() { has_gate && is_in_service "$1"; }
 
-# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
-is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
-
 # report_waiting REASON [SERVICE]
 report_waiting() {
   report_string waiting "$1"

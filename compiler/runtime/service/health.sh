@@ -126,9 +126,11 @@ command_timeout_of() {
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
 # is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
-# still calls healthy may only be waiting for an election.
+# still calls healthy may only be waiting for an election. A stopped one is not broken, although Docker calls it
+# unhealthy: stopped members must start together, because each may wait for the others.
 is_broken() {
   local id=$1
+  is_in_service "$id" || return 1
   if is_crashing "$id"; then
     ! is_running "$id" || [[ $health != healthy ]]
   else

@@ -98,6 +98,9 @@ is_crashing() {
   ((REPLY < 300))
 }
 
+# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
+is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
+
 # describe_state ID [HEALTH]: prints the state of an inspected container, with its health or its exit reason.
 describe_state() {
   local id=$1 state=${container[$1.state]}

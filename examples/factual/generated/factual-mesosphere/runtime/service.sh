@@ -334,6 +334,9 @@ is_crashing() {
   ((REPLY < 300))
 }
 
+# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
+is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
+
 # describe_state ID [HEALTH]: prints the state of an inspected container, with its health or its exit reason.
 describe_state() {
   local id=$1 state=${container[$1.state]}
@@ -4227,9 +4230,11 @@ command_timeout_of() {
 passes_check() { check_health "$1" 1 && [[ $health == healthy ]]; }
 
 # is_broken ID: tests whether an inspected container will hardly recover by itself, after check_health. One that Docker
-# still calls healthy may only be waiting for an election.
+# still calls healthy may only be waiting for an election. A stopped one is not broken, although Docker calls it
+# unhealthy: stopped members must start together, because each may wait for the others.
 is_broken() {
   local id=$1
+  is_in_service "$id" || return 1
   if is_crashing "$id"; then
     ! is_running "$id" || [[ $health != healthy ]]
   else
@@ -4481,9 +4486,6 @@ is_leader() {
 
 # is_gated ID: tests whether stopping an inspected container needs the gate's approval.
 is_gated() { has_gate && is_in_service "$1"; }
-
-# is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
-is_in_service() { is_running "$1" || { [[ ${container[$1.state]} == restarting ]] && is_crashing "$1"; }; }
 
 # report_waiting REASON [SERVICE]
 report_waiting() {
