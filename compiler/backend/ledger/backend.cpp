@@ -5,18 +5,22 @@
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/ledger/ledger.h"
+#include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::ledger {
 namespace {
 
-/// The source of each host, by its name.
-using HostSpans = std::map<std::string, Span, std::less<>>;
+using SpansByName = std::map<std::string, Span, std::less<>>;
 
-/// Returns the sources of an entry, which include those of the hosts that it names.
-std::vector<Span> origins_of(const Entry& entry, const HostSpans& host_spans) {
-  std::vector origins{entry.span, entry.place_span};
+/// Returns the sources of an entry. If it names hosts, they include the declarations of those hosts, and the
+/// `on` field of its service.
+std::vector<Span> origins_of(const Entry& entry, const SpansByName& host_spans, const SpansByName& on_spans) {
+  std::vector origins{entry.span};
+  origins.insert(origins.end(), entry.location_spans.begin(), entry.location_spans.end());
   const auto& hosts = entry.kind == Kind::members ? entry.value : entry.host;
+  if (hosts.empty()) return origins;
+  if (const auto on = on_spans.find(entry.workload); on != on_spans.end()) origins.push_back(on->second);
   for (const auto& name : split(hosts, ",")) {
     if (const auto host = host_spans.find(name); host != host_spans.end()) origins.push_back(host->second);
   }
@@ -28,11 +32,14 @@ std::vector<Span> origins_of(const Entry& entry, const HostSpans& host_spans) {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   if (!topology::is_deployable(input.model) || tree.is_too_large()) return;
   const auto& cluster = input.model[input.model.cluster];
-  HostSpans host_spans;
+  SpansByName host_spans, on_spans;
   for (const auto& host : input.model.hosts) host_spans.emplace(host.name, host.span);
+  for (const auto service : model::all<model::ServiceView>(input.model)) {
+    on_spans.emplace(service->name, service.on().span());
+  }
   std::map<std::string, std::map<std::string, std::vector<Span>>> lines;  // by workload, and sorted as text
   for (const auto& entry : ledger_of(input.model)) {
-    lines[entry.workload].emplace(to_text(entry), origins_of(entry, host_spans));
+    lines[entry.workload].emplace(to_text(entry), origins_of(entry, host_spans, on_spans));
   }
   for (const auto& [workload, own] : lines) {
     auto file = artifact::Lines(cluster.span).add(image::banner);

@@ -60,6 +60,12 @@ std::string site_of(const model::Model& model, const Launcher& launcher) {
   return fmt::format("namespace `{}` of context `{}`", *target.namespace_(), *target.context());
 }
 
+std::vector<Span> site_spans(const model::Model& model, const Launcher& launcher) {
+  if (!launcher.is_local) return {};
+  const model::KubernetesView target(model[launcher.scheduler]);
+  return {target.namespace_().span(), target.context().span()};
+}
+
 model::DataLocation location_of(const Launcher& launcher, const model::Declaration& workload,
                                 const ScheduledMount& mount) {
   if (!mount.source.empty()) return {launcher.name, mount.source};

@@ -36,6 +36,9 @@ bool needs_its_host(const model::Model& model, const model::Declaration& workloa
 /// Kubernetes, which stay the same if its block is renamed.
 std::string site_of(const model::Model& model, const Launcher& launcher);
 
+/// Returns the sources of the values in `site_of`, apart from the scheduler's name.
+std::vector<Span> site_spans(const model::Model& model, const Launcher& launcher);
+
 /// Returns the location of a mount as a `previous` block names it. Its host is the scheduler.
 model::DataLocation location_of(const Launcher& launcher, const model::Declaration& workload,
                                 const ScheduledMount& mount);

@@ -135,7 +135,7 @@ class LedgerBuilder {
               .value = mount.path,
               .name = volume->name,
               .span = volume.host_path() ? volume.host_path().span() : volume->span,
-              .place_span = mount.span},
+              .location_spans = {mount.span}},
              volume, mount.read_only);
   }
 
@@ -189,7 +189,7 @@ class LedgerBuilder {
            .name = code_text(code),
            .site = volume.host_path().at(host).value_or(volume->name),
            .span = span,
-           .place_span = volume.host_path().span()});
+           .location_spans = {volume.host_path().span()}});
     };
     if (const auto* id = topology::env_value(service, ensemble.id_env)) {
       const auto text = model::scalar_text(model::for_host(*id, host));
@@ -222,7 +222,8 @@ class LedgerBuilder {
                   .name = mount.volume->name,
                   .site = topology::site_of(model_, launcher),
                   .span = mount.span,
-                  .place_span = mount.volume.host_path().span()};
+                  .location_spans = topology::site_spans(model_, launcher)};
+      entry.location_spans.push_back(mount.volume.host_path().span());
       add_data(entry, mount.volume, !mount.holds_data);
       if (!topology::needs_its_host(model_, workload, mount)) {
         // The app may leave the host to which an earlier version was tied.

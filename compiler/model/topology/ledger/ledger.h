@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "compiler/model/model.h"
 #include "compiler/model/relocations.h"
@@ -40,8 +41,9 @@ struct Entry {
   std::string subject = {}, host = {}, value = {}, name = {};
   /// For data on a scheduler, whose name is in `host`: where the scheduler puts it. That counts instead.
   std::string site = {};
-  /// The sources of the entry, and of the mount point or path in it. Neither is stored or compared.
-  Span span = {}, place_span = {};
+  /// The sources of the entry, and of the mount point, path or site in it. They are not stored or compared.
+  Span span = {};
+  std::vector<Span> location_spans = {};
 
   bool is_data() const { return kind == Kind::data || kind == Kind::unconfirmed; }
   bool is_on_scheduler() const { return is_data() && !site.empty(); }
