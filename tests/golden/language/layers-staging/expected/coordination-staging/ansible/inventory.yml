@@ -8,13 +8,13 @@ herd_hosts:
     herd_zk:
       hosts:
         stage-zk1:
-          ansible_host: "10.1.0.11"
+          ansible_host: "10.2.0.11"
           herd_deployment: coordination-staging
         stage-zk2:
-          ansible_host: "10.1.0.12"
+          ansible_host: "10.2.0.12"
           herd_deployment: coordination-staging
         stage-zk3:
-          ansible_host: "10.1.0.13"
+          ansible_host: "10.2.0.13"
           herd_deployment: coordination-staging
       vars:
         ansible_control_path_dir: "~/.ansible/cp/bc2e21c1bb6a"

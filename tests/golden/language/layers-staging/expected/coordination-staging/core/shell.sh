@@ -31,18 +31,18 @@ definition() {
     infinity
   )
   host_names=(
-    stage-zk1:10.1.0.11
-    stage-zk2:10.1.0.12
-    stage-zk3:10.1.0.13
+    stage-zk1:10.2.0.11
+    stage-zk2:10.2.0.12
+    stage-zk3:10.2.0.13
   )
 }
 
 # Per-host values.
 at_host() {
   case $1 in
-    stage-zk1) address=10.1.0.11 ;;
-    stage-zk2) address=10.1.0.12 ;;
-    stage-zk3) address=10.1.0.13 ;;
+    stage-zk1) address=10.2.0.11 ;;
+    stage-zk2) address=10.2.0.12 ;;
+    stage-zk3) address=10.2.0.13 ;;
     *) return 1 ;;
   esac
 }

@@ -42,18 +42,18 @@ definition() {
     registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d
   )
   host_names=(
-    stage-zk1:10.1.0.11
-    stage-zk2:10.1.0.12
-    stage-zk3:10.1.0.13
+    stage-zk1:10.2.0.11
+    stage-zk2:10.2.0.12
+    stage-zk3:10.2.0.13
   )
 }
 
 # Per-host values.
 at_host() {
   case $1 in
-    stage-zk1) address=10.1.0.11 env_HOSTNAME=stage-zk1 env_ZK_SERVER_ID=1 ;;
-    stage-zk2) address=10.1.0.12 env_HOSTNAME=stage-zk2 env_ZK_SERVER_ID=2 ;;
-    stage-zk3) address=10.1.0.13 env_HOSTNAME=stage-zk3 env_ZK_SERVER_ID=3 ;;
+    stage-zk1) address=10.2.0.11 env_HOSTNAME=stage-zk1 env_ZK_SERVER_ID=1 ;;
+    stage-zk2) address=10.2.0.12 env_HOSTNAME=stage-zk2 env_ZK_SERVER_ID=2 ;;
+    stage-zk3) address=10.2.0.13 env_HOSTNAME=stage-zk3 env_ZK_SERVER_ID=3 ;;
     *) return 1 ;;
   esac
 }
