@@ -82,7 +82,9 @@ wait_for 20 "the master" sh -c "$docker logs master 2>&1 | grep -x 'running as 5
 
 log "the master gets a file with its logins, and rejects a malformed one"
 mkdir "$WORK/secrets"
+# shellcheck disable=SC2028 # the backslash is part of the password
 echo 'a"\n' >"$WORK/secrets/agent"
+# shellcheck disable=SC2016 # and so is the dollar sign
 printf 'f$x' >"$WORK/secrets/framework"
 # shellcheck disable=SC2016 # the fake master expands this
 printf '#!/bin/sh\nexec cat "$MESOS_CREDENTIALS"\n' | install /dev/stdin "$WORK/secrets/mesos-master"
@@ -93,6 +95,7 @@ credentials_with() { # API_LOGIN
     --env={AGENT_PASSWORD_FILE=/usr/local/sbin/agent,FRAMEWORK_PASSWORD_FILE=/usr/local/sbin/framework} \
     --env={API_LOGIN_FILE=/usr/local/sbin/api,'FRAMEWORK_PRINCIPALS=one two'} "$(image master)" 2>&1
 }
+# shellcheck disable=SC2016 # the passwords must arrive unexpanded
 assert_equal "the logins" 'agent=a"\n one=f$x two=f$x admin=p w' \
   "$(credentials_with 'admin:p w' | jq -r '[.credentials[] | "\(.principal)=\(.secret)"] | join(" ")')"
 for login in password admin: :password admin:p:w two:password; do

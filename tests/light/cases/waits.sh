@@ -57,6 +57,7 @@ wait_for 60 "the watch" grep --extended-regexp 'Watching the new containers for 
 grep --quiet http://web.example.com "$WORK/deployment.log" || fail "the URLs are missing"
 serves web v2 || fail "the new version does not serve"
 started=$(on ops100 docker inspect --format '{{.State.StartedAt}}' web)
+# shellcheck disable=SC2016 # expanded on each attempt
 wait_for 20 "the end of the default watch" eval '((EPOCHSECONDS > $(date --date="$started" +%s) + 12))'
 on ops100 docker exec web killall httpd
 if wait "$deployment"; then

@@ -80,6 +80,7 @@ runs_task() { tasks_of "$1" | grep TASK_RUNNING; } # APP
 
 # Asserts that exactly one container has the secret. The other app has no such file, and may be listed first.
 assert_secret() {
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   local read_secrets='for id in $(docker ps --quiet); do docker exec $id cat /run/secrets/token || true; done'
   wait_for 900 "the app with a secret" runs_task private
   assert_equal "the secret in its task" "$secret_marker" "$(over_ssh "$agent" "$read_secrets")"

@@ -80,6 +80,7 @@ set_logins() {
   adapt_example
   echo "$api_login" | store_secret api-login
   for name in agent framework; do
+    # shellcheck disable=SC2028 # the backslash is part of the password
     echo "$secret_marker-$name-$RANDOM \"\$x\\n" | store_secret "$name-password"
   done
 }
@@ -214,6 +215,7 @@ assert_logins() {
   authorization | on cow201 curl --silent --fail --header @- http://cow202:5051/state >/dev/null ||
     fail "an agent refuses the login"
 
+  # shellcheck disable=SC2016 # expanded by the shell in the container
   expect 1 ops100 timeout 120 docker exec --user root mesos-master sh -c \
     'exec mesos-execute --master="$MESOS_ZK" --name=intruder --command=true'
   assert_output '401 Unauthorized'

@@ -1067,12 +1067,12 @@ readonly kept_log_lines=2000
 
 # Appends the caller's file `entry`. Does nothing before this deployment owns the host.
 log_command() (
-  local commands=${path_of[commands]}
+  local directory=${path_of[commands]}
   [[ -s $work/entry ]] && owns || exit 0
   umask 077
   lock_records
-  make_directory "$commands" || exit
-  replace_file "$commands/log" 0600 print_newest_entries "$commands/log" "$work/entry"
+  make_directory "$directory" || exit
+  replace_file "$directory/log" 0600 print_newest_entries "$directory/log" "$work/entry"
 )
 
 # print_newest_entries FILE...
