@@ -143,11 +143,6 @@ class Timeline:
 CAUSE, EFFECT, LASTING = range(6, 22), range(3, 29), range(3, END)
 
 
-def line_of(text, project="examples/database"):
-    lines = (ROOT / project / "cluster.herd").read_text().splitlines()
-    return f"cluster.herd:{next(number for number, line in enumerate(lines, 1) if text in line)}"
-
-
 class Alerts(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -264,7 +259,7 @@ class Alerts(unittest.TestCase):
             {"id": "ops5/pinned//service///again", "instance": "ops5", "service": "pinned", "kind": "service",
              "cause": "recurrences of service pinned"},
             summary="pinned is unhealthy (on ops5), repeatedly", next="herdc logs pinned --host ops5",
-            source=line_of("service pinned", "tests/integration/library/alerts"))
+            source="service pinned")
         timeline.fail("pinned", range(130, 160))
         timeline.assert_messages(still_firing=["recurrences of service pinned", "service pinned"])
 
@@ -345,7 +340,7 @@ class Alerts(unittest.TestCase):
         self.demo.assert_alert(
             {"instance": "ops1", "service": "nightly", "kind": "check", "check": "duration",
              "cause": "checks of service nightly"},
-            summary=f"{message} (on ops1)", source=line_of("job nightly", "tests/integration/library/alerts"),
+            summary=f"{message} (on ops1)", source="job nightly",
             next="herdc status --limit ops1")
 
     def test_the_heartbeat_needs_a_report_that_is_not_old(self):
@@ -386,14 +381,14 @@ class Alerts(unittest.TestCase):
         self.shop.put("ops100", "node_time_seconds", LASTING, 1000)
         self.shop.assert_alert(
             {"instance": "ops100", "service": "alerts-node", "kind": "report", "cause": "reports"},
-            summary="ops100 has stopped reporting", source=line_of("machines servers"),
+            summary="ops100 has stopped reporting", source="machines servers",
             next="herdc status --limit ops100")
 
     def test_a_message_has_the_cause_the_effects_the_source_and_the_next_command(self):
         self.shop.fail("etcd", LASTING, ["ops110"], "has exited")
         self.shop.assert_alert(
             {"instance": "ops110", "service": "etcd", "kind": "service", "cause": "service etcd"},
-            summary="etcd has exited (on ops110): etcd tolerates no further failure", source=line_of("service etcd"),
+            summary="etcd has exited (on ops110): etcd tolerates no further failure", source="service etcd",
             next="herdc logs etcd --host ops110")
 
     def test_the_states_during_a_repair_do_not_replace_the_message(self):
@@ -402,7 +397,7 @@ class Alerts(unittest.TestCase):
         self.shop.fail("etcd", range(33, END), ["ops110"], "is starting")
         self.shop.assert_alert(
             {"instance": "ops110", "service": "etcd", "kind": "service", "cause": "service etcd"},
-            summary="etcd has exited (on ops110): etcd tolerates no further failure", source=line_of("service etcd"),
+            summary="etcd has exited (on ops110): etcd tolerates no further failure", source="service etcd",
             next="herdc logs etcd --host ops110")
 
     def test_a_host_cannot_speak_for_another_or_put_markup_into_a_message(self):
