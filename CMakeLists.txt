@@ -51,6 +51,7 @@ find_package(mimalloc REQUIRED)
 
 add_subdirectory(grammar)
 add_subdirectory(compiler)
+add_subdirectory(tools)
 if(HERDC_STATIC)
   include(cmake/static.cmake)
 endif()

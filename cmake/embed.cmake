@@ -7,7 +7,6 @@
 set(HERDC_EMBED_SCRIPT ${CMAKE_CURRENT_LIST_DIR}/embed_files.cmake)
 
 function(herdc_embed target name base)
-  get_target_property(target ${target} NAME) # resolves the alias of a layer
   list(SORT ARGN)
   set(directory ${CMAKE_BINARY_DIR}/embedded)
   set(source ${directory}/${name}.cpp)
@@ -38,4 +37,11 @@ extern const std::span<const File> @name@;
   target_include_directories(herdc_embedded_${name} PRIVATE ${directory}/include)
   target_sources(${target} PRIVATE $<TARGET_OBJECTS:herdc_embedded_${name}>)
   target_include_directories(${target} PRIVATE ${directory}/include)
+endfunction()
+
+# herdc_embed_folder(TARGET NAME FOLDER): embeds all files below FOLDER.
+function(herdc_embed_folder target name folder)
+  file(GLOB_RECURSE files CONFIGURE_DEPENDS ${folder}/*)
+  list(FILTER files EXCLUDE REGEX "/__pycache__/")
+  herdc_embed(${target} ${name} ${folder} ${files})
 endfunction()

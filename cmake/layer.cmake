@@ -1,4 +1,4 @@
-# A layer is one folder of compiler/, which may include the layers named after INCLUDES (see docs/architecture.md).
+# A layer is one folder of compiler/ or tools/, which may include the layers named after INCLUDES.
 # Neighbouring layers are compiled into one static library.
 add_library(herdc_options INTERFACE)
 target_compile_options(herdc_options INTERFACE -Wall -Wextra -Wpedantic)
@@ -85,22 +85,28 @@ function(herdc_library name)
   set(current_library herdc_${name} PARENT_SCOPE)
 endfunction()
 
-# herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): the layer is named after the last part of
-# PATH, and herdc_LAYER becomes a name of the current library. FENCE lists the third-party libraries that it wraps.
+# herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): adds a layer to the current library.
+# A LAYER is a path below the same top folder, or one that starts with compiler/. FENCE lists the third-party libraries
+# that the layer wraps.
 function(herdc_layer path)
   cmake_parse_arguments(LAYER "" "" "FOLDERS;INCLUDES;FENCE" ${ARGN})
-  cmake_path(GET path FILENAME name)
   list(TRANSFORM LAYER_FOLDERS REPLACE ".+" "${path}/\\0/*.cpp")
   file(GLOB sources CONFIGURE_DEPENDS ${path}/*.cpp ${LAYER_FOLDERS})
   herdc_sources(${current_library} ${sources})
-  if(NOT current_library STREQUAL "herdc_${name}")
-    add_library(herdc_${name} ALIAS ${current_library})
-  endif()
   target_link_libraries(${current_library} PRIVATE ${LAYER_FENCE})
+
+  file(RELATIVE_PATH layer ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${path})
+  string(REGEX MATCH "^[^/]+" top ${layer})
   foreach(included IN LISTS LAYER_INCLUDES)
-    get_target_property(library herdc_${included} NAME) # fails unless that layer comes first, so there is no cycle
-    if(NOT library STREQUAL current_library)
+    if(NOT included MATCHES "^compiler/")
+      set(included ${top}/${included})
+    endif()
+    get_property(library GLOBAL PROPERTY library_of_${included})
+    if(NOT library) # which rules out a cycle
+      message(FATAL_ERROR "${layer} includes ${included}, which is not an earlier layer")
+    elseif(NOT library STREQUAL current_library)
       target_link_libraries(${current_library} PUBLIC ${library})
     endif()
   endforeach()
+  set_property(GLOBAL PROPERTY library_of_${layer} ${current_library})
 endfunction()

@@ -19,12 +19,13 @@ function(herdc_collect_archives directory)
 endfunction()
 set(archives "")
 herdc_collect_archives(compiler)
+herdc_collect_archives(tools)
 herdc_collect_archives(grammar)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(STATIC_RE2 REQUIRED re2) # newer versions need Abseil
 
-add_executable(herdc_static compiler/main.cpp compiler/static_libraries.cpp)
+add_executable(herdc_static tools/main.cpp tools/static_libraries.cpp)
 set_target_properties(herdc_static PROPERTIES OUTPUT_NAME herdc RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/static)
 target_include_directories(herdc_static PRIVATE ${CMAKE_SOURCE_DIR})
 add_dependencies(herdc_static ${archives})

@@ -30,7 +30,7 @@ endfunction()
 
 herdc_unit_tests(unit_frontend herdc_pipeline
                  base diagnostics syntax format schema dockerfile oci model validation lower graph)
-herdc_unit_tests(unit_backend herdc_pipeline checks artifact images pipeline docker mesos marathon haproxy diff)
+herdc_unit_tests(unit_backend herdc_plan checks artifact images pipeline docker mesos marathon haproxy diff)
 herdc_unit_tests(unit_commands herdc_cli output diagram tools lsp executor checkout cli)
 
 foreach(topic support output blame integration golden diagnostics language cli lsp lint light scenarios fuzz

@@ -1,16 +1,9 @@
 # Adds a backend to the current library. A new backend also needs a line below and a line in pipeline/registry.cpp.
-# Files in its scripts/ and data/ folders are embedded as herdc::embedded::NAME_scripts and NAME_data.
-# Those in its runtime/ folder become the folder NAME of the runtime; see runtime/README.md.
+# Files in its data/ folder are embedded as herdc::embedded::NAME_data.
 function(herdc_backend name)
-  herdc_layer(${name} INCLUDES api runtime)
-  file(GLOB_RECURSE scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/scripts/*)
-  list(FILTER scripts EXCLUDE REGEX "/__pycache__/")
-  if(scripts)
-    herdc_embed(herdc_${name} ${name}_scripts ${CMAKE_CURRENT_SOURCE_DIR}/${name}/scripts ${scripts})
-  endif()
-  file(GLOB tables CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/data/*)
-  if(tables)
-    herdc_embed(herdc_${name} ${name}_data ${CMAKE_CURRENT_SOURCE_DIR}/${name}/data ${tables})
+  herdc_layer(${name} INCLUDES backend/api linker)
+  if(IS_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/${name}/data)
+    herdc_embed_folder(${current_library} ${name}_data ${CMAKE_CURRENT_SOURCE_DIR}/${name}/data)
   endif()
 endfunction()
 
@@ -33,3 +26,4 @@ herdc_backend(kubernetes)
 
 add_library(herdc_backend INTERFACE) # all backends
 target_link_libraries(herdc_backend INTERFACE herdc_host_backends herdc_scheduler_backends)
+set_property(GLOBAL PROPERTY library_of_compiler/backend herdc_backend)

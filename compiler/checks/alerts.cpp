@@ -4,7 +4,7 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/survival.h"
-#include "compiler/model/topology/alerts.h"
+#include "compiler/model/alerts.h"
 
 namespace herdc::checks {
 namespace {

@@ -1,6 +1,6 @@
 // Rules about the variables in which an app receives its ports.
 
-#include "compiler/model/topology/port_variables.h"
+#include "compiler/model/topology/engines/port_variables.h"
 
 #include <fmt/format.h>
 

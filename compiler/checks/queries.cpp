@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "compiler/model/apps.h"
-#include "compiler/model/topology/environment.h"
+#include "compiler/model/environment.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {

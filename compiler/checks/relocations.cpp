@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "compiler/checks/model_diff.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/topology/ensemble.h"
-#include "compiler/model/topology/model_diff.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 

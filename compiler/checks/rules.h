@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "compiler/model/topology/rule.h"
+#include "compiler/checks/rule.h"
 
 /// The rules that apply to every platform. They find configurations that compile but are likely to fail in
 /// production. docs/diagnostics/ explains each code.

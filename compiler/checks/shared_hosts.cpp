@@ -8,8 +8,8 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/ssh.h"
 #include "compiler/model/topology/ports.h"
-#include "compiler/model/topology/ssh.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {

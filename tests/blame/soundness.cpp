@@ -10,10 +10,10 @@
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/render_text.h"
-#include "compiler/tools/blame/blame_index.h"
 #include "tests/blame/edits.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
+#include "tools/blame/blame_index.h"
 
 namespace herdc::testing {
 namespace {

@@ -12,7 +12,7 @@ from pathlib import Path
 from fake_hosts import IMAGES, History
 from herdc import ROOT, main
 
-sys.path.insert(0, str(ROOT / "compiler/backend/ansible/scripts/roles/herd/module_utils"))
+sys.path.insert(0, str(ROOT / "runtime/playbook/roles/herd/module_utils"))
 from herd import control
 
 

@@ -59,7 +59,7 @@ class Table(Case):
             self.assertTrue(not row.field or f"| `{row.field}` |" in schema, row.flag)
 
     def test_the_runtime_has_the_column_compared(self):
-        path = ROOT / "compiler/runtime/docker/flags.tsv"
+        path = ROOT / "runtime/docker/flags.tsv"
         comments = re.findall(r"^#.*\n", path.read_text(), re.MULTILINE)
         rows = [f"{row.flag}\t{row.compared}\n" for row in sorted(ROWS) if row.compared != "value"]
         if os.environ.get("HERDC_UPDATE") == "1":

@@ -12,9 +12,9 @@ BASH = shutil.which("bash")
 
 def sources_of(folder):
     """Returns the text of each source file of a folder, by a path such as docker/flags.tsv."""
-    directories = (ROOT / f"compiler/runtime/{folder}", ROOT / f"compiler/backend/{folder}/runtime")
-    return {f"{folder}/{path.relative_to(directory)}": path.read_text()
-            for directory in directories for path in directory.rglob("*") if path.is_file()}
+    runtime = ROOT / "runtime"
+    return {str(path.relative_to(runtime)): path.read_text()
+            for path in (runtime / folder).rglob("*") if path.is_file()}
 
 
 def is_module(text):

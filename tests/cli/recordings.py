@@ -124,9 +124,9 @@ class Launcher(Case):
 
         def causes(*tasks):
             self.write("live", json.dumps({"app": {"version": "1", "tasks": tasks}}))
-            directory = ROOT / "compiler/backend/marathon/runtime"
+            directory = ROOT / "runtime/marathon"
             program = "".join(path.read_text() for path in (
-                ROOT / "compiler/runtime/launcher/common.jq", directory / "tasks.jq", directory / "causes.jq"))
+                ROOT / "runtime/launcher/common.jq", directory / "tasks.jq", directory / "causes.jq"))
             return subprocess.run(["jq", "-r", "--slurpfile", "live", self.directory / "live", program],
                                   input=json.dumps(queue), capture_output=True, text=True, check=True).stdout
 

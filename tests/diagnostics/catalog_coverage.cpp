@@ -35,8 +35,10 @@ bool is_word(char c) {
 class Coverage {
  public:
   explicit Coverage(std::string repository) : repository_(std::move(repository)) {
-    for (const auto& [path, file] : read_tree(repository_ + "/compiler")) {
-      if (path.ends_with(".cpp") || path.ends_with(".h")) compiler_ += file.bytes;
+    for (const auto* top : {"/compiler", "/tools"}) {
+      for (const auto& [path, file] : read_tree(repository_ + top)) {
+        if (path.ends_with(".cpp") || path.ends_with(".h")) compiler_ += file.bytes;
+      }
     }
     for (const auto& entry : fs::directory_iterator(repository_ + "/tests/diagnostics")) {
       if (const auto name = entry.path().filename().string(); name.starts_with("HERD")) {
@@ -78,7 +80,7 @@ class Coverage {
     for (auto at = compiler_.find(name); at != std::string::npos; at = compiler_.find(name, at + 1)) {
       if (!is_word(compiler_[at + name.size()])) return;
     }
-    fail(fmt::format("{} is never reported: compiler/ does not mention {}", text, name));
+    fail(fmt::format("{} is never reported: no source mentions {}", text, name));
   }
 
   void check_test(const std::string& code) {

@@ -22,7 +22,7 @@ state = Path(os.environ["STATE"])
 disk = state / "hosts" / sys.argv[-2]
 
 
-# --- The session, as compiler/remote/session.h describes it ---
+# --- The session, as tools/ssh/session.h describes it ---
 
 def send(kind, number, payload=b""):
     """Several processes can send at once, because a pipe does not split a short write."""

@@ -4,7 +4,7 @@
 #
 # It imitates Docker 20.10: the commands and flags of https://docs.docker.com/reference/cli/docker/, and the errors of
 # moby/moby in daemon/{names,delete,rename,update,start}.go, daemon/daemon_unix.go and volume/mounts/validate.go. It has
-# no template engine. It recognizes the formats of compiler/runtime/docker, and exits with status 99 on any other one.
+# no template engine. It recognizes the formats of runtime/docker, and exits with status 99 on any other one.
 #
 # The state is the array `db`. Each change appends an assignment to a file, so concurrent calls lose nothing.
 #

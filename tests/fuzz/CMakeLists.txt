@@ -1,7 +1,7 @@
 # Each fuzz target is a function in targets.h. The preset `fuzz` links it to libFuzzer; the others replay its corpus.
 set(targets archive compilation dockerfile formatter host_report ignore_file import language_server)
-set(libraries herdc_oci herdc_pipeline herdc_dockerfile herdc_format herdc_planner herdc_dockerfile
-              herdc_import herdc_lsp)
+set(libraries herdc_formats herdc_pipeline herdc_formats herdc_syntax herdc_deploy herdc_formats
+              herdc_import herdc_import)
 set_source_files_properties(compilation.cpp PROPERTIES COMPILE_DEFINITIONS
                             HERDC_FUZZ_LOCK="${CMAKE_SOURCE_DIR}/examples/factual/herd.lock")
 
@@ -10,7 +10,7 @@ if(HERDC_FUZZ)
   foreach(target library IN ZIP_LISTS targets libraries)
     add_executable(fuzz_${target} libfuzzer.cpp ${target}.cpp)
     target_compile_definitions(fuzz_${target} PRIVATE HERDC_FUZZ_TARGET=${target})
-    target_link_libraries(fuzz_${target} PRIVATE ${library} herdc_format Threads::Threads herdc_options)
+    target_link_libraries(fuzz_${target} PRIVATE ${library} herdc_syntax Threads::Threads herdc_options)
     target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
     add_dependencies(fuzzers fuzz_${target})
   endforeach()

@@ -1,8 +1,8 @@
-#include "compiler/deploy/planner/history.h"
-#include "compiler/deploy/planner/record.h"
 #include "compiler/support/base/assert.h"
 #include "tests/fuzz/targets.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/planner/history.h"
+#include "tools/deploy/planner/record.h"
 
 namespace herdc::fuzz {
 

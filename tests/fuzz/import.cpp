@@ -1,4 +1,4 @@
-#include "compiler/tools/import/import.h"
+#include "tools/import/import.h"
 
 #include <algorithm>
 

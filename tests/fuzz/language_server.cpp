@@ -8,8 +8,8 @@
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
-#include "compiler/tools/lsp/server.h"
 #include "tests/fuzz/targets.h"
+#include "tools/lsp/server.h"
 
 namespace herdc::fuzz {
 namespace {

@@ -60,9 +60,9 @@ def image_archives():
 
 def dictionary(patterns):
     """Returns the short string literals and the names of fields in the given compiler sources."""
-    words = {word.decode() for pattern in patterns for word in literals("compiler/" + pattern)}
+    words = {word.decode() for pattern in patterns for word in literals(pattern)}
     for pattern in patterns:
-        for path in (ROOT / "compiler").glob(pattern):
+        for path in ROOT.glob(pattern):
             words.update(re.findall(r"^(?:KIND\(|WORKLOAD\(|FIELD\(\w+, )(\w+)", path.read_text(), re.M))
     return "".join(json.dumps(word) + "\n" for word in sorted(words) if re.fullmatch(r"[!-~]{2,24}", word))
 
@@ -82,11 +82,12 @@ def main(directory):
         "language_server": [text.replace(b"= ", b"= @", 1) for text in programs[::16]]
         + [path.read_bytes() for path in sources[::32]],
     }
-    words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
-             "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"],
+    tokens, blocks = "compiler/frontend/syntax/tokens.def", "compiler/model/schema/blocks/*.def"
+    words = {"formatter": [tokens], "dockerfile": ["compiler/formats/dockerfile/*.cpp"],
+             "archive": ["compiler/formats/oci/*.cpp"], "host_report": ["tools/deploy/planner/*.cpp"],
              "import": ["tools/import/*.cpp"],
-             "language_server": ["frontend/syntax/tokens.def", "model/schema/blocks/*.def", "tools/lsp/server.cpp"],
-             "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks/*.def", "frontend/eval/builtins/*.cpp"]}
+             "language_server": [tokens, blocks, "tools/lsp/server.cpp"],
+             "compilation": [tokens, blocks, "compiler/frontend/eval/builtins/*.cpp"]}
     shutil.rmtree(directory, ignore_errors=True)
     for target, inputs in seeds.items():
         (directory / target).mkdir(parents=True)

@@ -44,9 +44,9 @@ std::vector<EmbeddedScript> embedded_scripts(const std::string& repository) {
     if (!body.empty()) scripts.push_back({fmt::format("<<< embedded: {} >>>", path), std::string(body)});
   };
   // Backends drop the first line of a script, which is a shellcheck directive.
-  for (const auto& [path, file] : read_tree(repository + "/compiler")) {
-    if (path.find("/scripts/") != std::string::npos) {
-      add("compiler/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
+  for (const auto& [path, file] : read_tree(repository + "/runtime")) {
+    if (path.starts_with("scripts/") || path.starts_with("playbook/") || path.starts_with("installer/")) {
+      add("runtime/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
     }
   }
   for (const auto& [path, file] : read_tree(repository + "/stdlib")) {

@@ -8,7 +8,7 @@ function(herdc_integration_test path)
 endfunction()
 
 add_executable(json_to_yaml syntax/json_to_yaml.cpp)
-target_link_libraries(json_to_yaml PRIVATE herdc_artifact herdc_options)
+target_link_libraries(json_to_yaml PRIVATE herdc_formats herdc_options)
 herdc_test(integration/yaml_printer SET extended NEEDS json_to_yaml
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/syntax/yaml_printer.py $<TARGET_FILE:json_to_yaml>)
 

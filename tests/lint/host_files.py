@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks compiler/runtime/common/layout.txt, the table of the files on a host, and what depends on it.
+"""Checks runtime/common/layout.txt, the table of the files on a host, and what depends on it.
 
   host_files.py            prints each problem; exits with status 1 if there are any
   host_files.py --pattern  prints an extended regular expression for the paths of the table, for the bats harness
@@ -11,13 +11,15 @@ import re
 import sys
 from collections import Counter
 from pathlib import Path
+
+from modules import library_scripts
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "compiler/runtime/common/layout.txt"
+TABLE = ROOT / "runtime/common/layout.txt"
 PAGE = ROOT / "docs/reference/host-files.md"
 
-INTRODUCTION = """<!-- Generated from compiler/runtime/common/layout.txt. Do not edit. -->
+INTRODUCTION = """<!-- Generated from runtime/common/layout.txt. Do not edit. -->
 # Files on a host
 
 herdc keeps these files on a host. A take-over renames those that have the name of the deployment, except the locks and
@@ -82,7 +84,7 @@ def module_problems(rows):
     path_of = {row.name: row.path for row in rows}
     lookup = r"\$\{(?:path_of|layout)\['?([\w-]+)'?\](?:/(<\w+>))?|(?:list_files \w+|make_state_directory) ([\w-]+)"
     own_path = r'\$(?:state_root|run_root|owners)"?/[\w{$]|(?:write|update)_record "?\$deployment'
-    for file in [*ROOT.glob("compiler/runtime/*/**/*.sh"), *ROOT.glob("compiler/backend/*/runtime/*.sh")]:
+    for file in library_scripts(ROOT):
         for number, line in enumerate(file.read_text(encoding="utf-8").splitlines(), 1):
             place = f"{file.relative_to(ROOT)}:{number}"
             if line.lstrip().startswith("#"):
@@ -101,7 +103,8 @@ def literal_problems(rows):
     """C++ and the programs without the runtime spell their paths out. Each must begin like one in the table."""
     starts = [re.split("[<{]", row.path)[0] for row in rows if "/herd" in row.path]
     open_ended = tuple(start for start in starts if re.search("/herd/.+/$", start))
-    for file in (file for file in (ROOT / "compiler").rglob("*") if file.is_file() and file != TABLE):
+    files = (file for top in ("compiler", "runtime", "tools") for file in (ROOT / top).rglob("*"))
+    for file in (file for file in files if file.is_file() and file != TABLE):
         text = file.read_text(encoding="utf-8", errors="replace")
         for path in re.findall(r"(?:/var/lib|/var/cache|/var/tmp|/run)/herd[a-z0-9/-]*(?:\.[a-z]+)*", text):
             if not any(start.startswith(path) for start in starts) and not path.startswith(open_ended):

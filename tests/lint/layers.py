@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Checks that three sources of include rules agree: the ```layers block of docs/architecture.md, the CMake files
-in compiler/, and the #include lines. Also checks that the libraries have no link cycle, that only the wrappers
-include third-party headers, and that all commands share one SSH transport, one git wrapper and one writer.
+"""Compares the #include lines with the layers that compiler/CMakeLists.txt and tools/CMakeLists.txt declare.
+Also checks that the libraries have no link cycle, that only the wrappers include third-party headers, and that all
+commands share one SSH transport, one git wrapper and one writer.
 
   layers.py ROOT              prints each mismatch; exits with status 1 if there are any
   layers.py --try ROOT        injects errors into a copy of ROOT, one at a time, and fails if one is not detected
@@ -14,27 +14,27 @@ import tempfile
 from pathlib import Path
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.MULTILINE)
-PAGE = "docs/architecture.md"
+TOP_FOLDERS = ("compiler", "tools")
 
 # Maps third-party header prefixes to the only files or directories (with a trailing /) that may include them.
 FENCES = {
     "antlr4-runtime.h": ["compiler/frontend/syntax/antlr/"],
     "Herd.h": ["compiler/frontend/syntax/antlr/"],
     "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp",
-                  "compiler/tools/lsp/server.cpp"],
-    "nettle/": ["compiler/support/base/hash.cpp", "compiler/remote/vault.cpp"],
+                  "tools/lsp/server.cpp"],
+    "nettle/": ["compiler/support/base/hash.cpp", "tools/secrets/vault.cpp"],
     "boost/": ["compiler/support/digraph/digraph.cpp"],
-    "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp", "compiler/cli/option_sets.h"],
-    "toml++/": ["compiler/tools/report/selection.cpp", "compiler/static_libraries.cpp"],
+    "CLI/": ["tools/cli/command_line.cpp", "tools/cli/options.cpp", "tools/cli/option_sets.h"],
+    "toml++/": ["tools/report/selection.cpp", "tools/static_libraries.cpp"],
     "yaml-cpp/": ["compiler/support/base/data_yaml.cpp", "compiler/formats/artifact/document.cpp",
-                  "compiler/remote/vault.cpp"],
+                  "tools/secrets/vault.cpp"],
     "re2/": ["compiler/support/base/regex.cpp"],
     "utf8proc.h": ["compiler/support/base/utf8.cpp"],
     "archive": ["compiler/formats/oci/tar.cpp", "compiler/formats/dockerfile/root_files.cpp",
-                "compiler/remote/pack.cpp"],
+                "tools/ssh/pack.cpp"],
     "zlib.h": ["compiler/formats/oci/decompress.cpp"],
     "zstd.h": ["compiler/formats/oci/decompress.cpp"],
-    "mimalloc": ["compiler/memory.cpp"],
+    "mimalloc": ["tools/memory.cpp"],
     "catch2/": ["tests/unit/"],
 }
 
@@ -42,10 +42,10 @@ FENCES = {
 ENGINE = re.compile(r'"(marathon|chronos|nomad|kubernetes)"')
 ENGINE_FOLDERS = re.compile(
     r"compiler/(backend/(marathon|chronos|mesos|nomad|kubernetes)/|model/schema/|model/topology/engines/"
-    r"|model/validation/mesos_types|tools/import/marathon)")
+    r"|model/credentials/agent_secrets|model/validation/mesos_types)|tools/import/marathon")
 ENGINE_EXCEPTIONS = {
     "compiler/backend/haproxy/routes.cpp",  # the health checks of the products behind `provides`
-    "compiler/cli/options.cpp",  # `herdc import marathon`
+    "tools/cli/options.cpp",  # `herdc import marathon`
 }
 
 # What a command must not do itself: a pattern, what to use instead, and the only files or folders that may match.
@@ -53,7 +53,7 @@ SHARED = [
     (re.compile(r'(?<!=)"(\S*/)?git(-lfs)?"'), "platform::GitRepository",
      ["compiler/support/platform/git_process.cpp"]),
     (re.compile(r'(\{|_back\()\s*"(ssh|scp|sftp|rsync)"|"(exec )?(ssh|scp|sftp|rsync) [-{]'), "remote::SshTransport",
-     ["compiler/remote/",
+     ["tools/ssh/",
       "compiler/checks/", "compiler/frontend/"]),  # these cannot start a program
     (re.compile(r"\b(o?fstream|fopen|O_WRONLY|O_RDWR|O_CREAT|mko?stemp)\b(?!>)"
                 r"|\b(replace_cache_file|make_directories|write_file)\("
@@ -62,56 +62,38 @@ SHARED = [
      "a platform::Destination",
      ["compiler/support/platform/", "compiler/output/",
       # These write to temporary directories, and to herdc's cache and state outside the project.
-      "compiler/cli/commands/exec.cpp", "compiler/cli/commands/up.cpp", "compiler/deploy/executor/image_archives.cpp",
-      "compiler/deploy/executor/images.", "compiler/deploy/executor/local_history.cpp",
-      "compiler/remote/ssh.cpp", "compiler/tools/lsp/documents.cpp",
-      "compiler/tools/pin/pin_packages.cpp", "compiler/tools/pin/registry_logins.cpp",
-      "compiler/tools/project/build_cache.cpp"]),
+      "tools/cli/commands/exec.cpp", "tools/cli/commands/up.cpp", "tools/deploy/executor/image_archives.cpp",
+      "tools/deploy/executor/images.", "tools/deploy/executor/local_history.cpp",
+      "tools/ssh/ssh.cpp", "tools/lsp/documents.cpp",
+      "tools/lock/pin_packages.cpp", "tools/lock/registry_logins.cpp",
+      "tools/project/build_cache.cpp"]),
 ]
 
 
-def sources(root, folder):
-    return sorted(path for path in (root / folder).rglob("*") if path.suffix in (".cpp", ".h", ".def"))
+def sources(root, folders=TOP_FOLDERS):
+    return sorted(path for top in folders for path in (root / top).rglob("*") if path.suffix in (".cpp", ".h", ".def"))
 
 
 def includes(path):
     return INCLUDE.findall(path.read_text(encoding="utf-8"))
 
 
-def documented(root):
-    page = (root / PAGE).read_text(encoding="utf-8")
-    block = re.search(r"^```layers\n(.*?)^```", page, re.MULTILINE | re.DOTALL)
-    if block is None:
-        return None
-    table = {}
-    for line in block.group(1).splitlines():
-        layer, _, included = line.partition(":")
-        table[layer.strip()] = set(included.split())
-    return by_folder(table)
-
-
-def by_folder(table):
-    """Replaces the names of included layers, such as `base`, with their folders, such as `support/base`."""
-    folders = {Path(folder).name: folder for folder in table}
-    return {layer: {folders.get(name, name) for name in included} for layer, included in table.items()}
-
-
 def layer_of(table, path):
     """Returns the innermost layer that contains a path from the repository's root, or None."""
-    return max((layer for layer in table if path.startswith(f"compiler/{layer}/")), key=len, default=None)
+    return max((layer for layer in table if path.startswith(f"{layer}/")), key=len, default=None)
 
 
-def built(root):
-    """Reads the layer table from CMake: herdc_layer(NAME INCLUDES A B …) and the libraries that all backends link."""
-    text = (root / "compiler/CMakeLists.txt").read_text(encoding="utf-8")
+def read_layers(root):
+    """Returns the layers that each layer includes, from the calls of herdc_layer. All backends count as one layer."""
     table = {}
-    for words in re.findall(r"^herdc_layer\(([^)]*)\)", text, re.MULTILINE):
-        name, *rest = words.split()
-        taken = rest[rest.index("INCLUDES") + 1:] if "INCLUDES" in rest else []
-        table[name] = set(taken[:taken.index("FENCE")] if "FENCE" in taken else taken)
-    text = (root / "compiler/backend/CMakeLists.txt").read_text(encoding="utf-8")
-    table["backend"] = set(re.search(r"herdc_layer\(\$\{name\} INCLUDES ([a-z ]+)\)", text).group(1).split())
-    return by_folder(table)
+    for folder in (*TOP_FOLDERS, "compiler/backend"):
+        top = folder.split("/")[0]
+        text = (root / folder / "CMakeLists.txt").read_text(encoding="utf-8")
+        for words in re.findall(r"^ *herdc_layer\(([^)]*)\)", text, re.MULTILINE):
+            names = words.partition(" INCLUDES ")[2].partition(" FENCE ")[0].split()
+            layer = f"{folder}/{words.split()[0]}".removesuffix("/${name}")
+            table[layer] = {name if name.startswith("compiler/") else f"{top}/{name}" for name in names}
+    return table
 
 
 def closure(table, layer, path=()):
@@ -128,44 +110,46 @@ def closure(table, layer, path=()):
 
 
 def table_problems(root, table):
-    for layer, included in sorted(built(root).items()):
-        if table.get(layer) != included:
-            yield (f"compiler/CMakeLists.txt: {layer} includes {sorted(included)}, and {PAGE} says "
-                   f"{sorted(table.get(layer, []))}")
-    for folder in sorted(
-            {path.parent.relative_to(root).as_posix() for path in sources(root, "compiler")} - {"compiler"}):
+    for folder in sorted({path.parent.relative_to(root).as_posix() for path in sources(root)} - {"tools"}):
         if layer_of(table, folder + "/") is None:
-            yield f"{PAGE}: {folder} is not in the table"
+            yield f"{folder} is in no layer"
     for layer in sorted(table):
-        if not (root / "compiler" / layer).is_dir():
-            yield f"{PAGE}: the layer {layer} is not a folder of compiler/"
+        if not (root / layer).is_dir():
+            yield f"the layer {layer} is not a folder"
         if closure(table, layer, (layer,)) is None:
-            yield f"{PAGE}: {layer} includes itself in a cycle"
+            yield f"{layer} includes itself in a cycle"
 
 
 def folder_problems(table):
-    """Checks that the top-level folders are layers too, which `tools` and `deploy` could break with several each."""
+    """Checks that the folders that group several layers, such as `model`, do not include each other."""
+    def group_of(layer):
+        return "/".join(layer.split("/")[:2])
+
     folders = {}
     for layer, included in table.items():
-        folder = Path(layer).parts[0]
-        folders.setdefault(folder, set()).update({Path(below).parts[0] for below in included} - {folder})
+        folders.setdefault(group_of(layer), set()).update(set(map(group_of, included)) - {group_of(layer)})
     try:
         graphlib.TopologicalSorter(folders).prepare()
     except graphlib.CycleError as error:
-        yield f"{PAGE}: these top-level folders include each other: {' -> '.join(reversed(error.args[1]))}"
+        yield f"these folders include each other: {' -> '.join(reversed(error.args[1]))}"
 
 
-def link_problems(root):
-    """Checks the links of the layer table together with those that target_link_libraries adds."""
-    links = {f"herdc_{Path(layer).name}": {f"herdc_{Path(below).name}" for below in included}
-             for layer, included in built(root).items()}
-    for path in sorted((root / "compiler").rglob("CMakeLists.txt")):
+def link_problems(root, table):
+    """Checks the links between the layers together with those that target_link_libraries adds."""
+    links, library_of = {}, {"compiler/backend": "herdc_backend"}
+    for path in sorted(path for top in TOP_FOLDERS for path in (root / top).rglob("CMakeLists.txt")):
         text = re.sub(r"#.*", "", path.read_text(encoding="utf-8"))
         if re.search(r"LINK_INTERFACE_MULTIPLICITY|LINK_GROUP|--start-group", text):
             yield f"{path.relative_to(root)}: libraries are linked repeatedly, which hides a cycle"
         for call in re.findall(r"target_link_libraries\(([^)]*)\)", text):
             target, *libraries = call.split()
             links.setdefault(target, set()).update(word for word in libraries if word.startswith("herdc_"))
+        for name, calls in re.findall(r"(?ms)^herdc_library\((\w+)\)(.*?)(?=^herdc_library|\Z)", text):
+            for layer in re.findall(r"herdc_layer\(([^\s)]+)", calls):
+                library_of[f"{path.parent.relative_to(root)}/{layer}"] = f"herdc_{name}"
+    for layer, included in table.items():
+        library = library_of[layer]
+        links.setdefault(library, set()).update({library_of.get(below) for below in included} - {library})
     try:
         graphlib.TopologicalSorter(links).prepare()
     except graphlib.CycleError as error:
@@ -174,11 +158,11 @@ def link_problems(root):
 
 def backend_of(table, path):
     parts = path.split("/")
-    return parts[2] if len(parts) > 3 and layer_of(table, path) == "backend" else None
+    return parts[2] if len(parts) > 3 and layer_of(table, path) == "compiler/backend" else None
 
 
 def include_problems(root, table):
-    for path in sources(root, "compiler"):
+    for path in sources(root):
         name = path.relative_to(root).as_posix()
         layer = layer_of(table, name)
         if layer not in table:
@@ -188,7 +172,7 @@ def include_problems(root, table):
             parts = header.split("/")
             if parts[0] == "tests":
                 yield f"{name}: the compiler includes {header}"
-            if parts[0] != "compiler":
+            if parts[0] not in TOP_FOLDERS:
                 continue
             if layer_of(table, header) not in allowed:
                 yield f"{name}: {layer} may not include {header}"
@@ -200,8 +184,8 @@ def include_problems(root, table):
 
 
 def fence_problems(root):
-    for folder in ("compiler", "tests"):
-        for path in sources(root, folder):
+    for folder in (*TOP_FOLDERS, "tests"):
+        for path in sources(root, [folder]):
             name = path.relative_to(root).as_posix()
             for header in includes(path):
                 for fenced, inside in FENCES.items():
@@ -211,7 +195,7 @@ def fence_problems(root):
 
 
 def engine_problems(root):
-    for path in sources(root, "compiler"):
+    for path in sources(root):
         name = path.relative_to(root).as_posix()
         if not ENGINE_FOLDERS.match(name) and name not in ENGINE_EXCEPTIONS:
             for found in ENGINE.findall(re.sub(r"//.*", "", path.read_text(encoding="utf-8"))):
@@ -219,7 +203,7 @@ def engine_problems(root):
 
 
 def sharing_problems(root):
-    for path in sources(root, "compiler"):
+    for path in sources(root):
         name = path.relative_to(root).as_posix()
         code = re.sub(r"(?m)(^|\s)//.*", "", path.read_text(encoding="utf-8"))
         for pattern, shared, inside in SHARED:
@@ -228,11 +212,9 @@ def sharing_problems(root):
 
 
 def problems(root):
-    table = documented(root)
-    if table is None:
-        return [f"{PAGE} has no block that begins with ```layers"]
-    return [*table_problems(root, table), *folder_problems(table), *link_problems(root), *include_problems(root, table),
-            *fence_problems(root), *engine_problems(root), *sharing_problems(root)]
+    table = read_layers(root)
+    return [*table_problems(root, table), *folder_problems(table), *link_problems(root, table),
+            *include_problems(root, table), *fence_problems(root), *engine_problems(root), *sharing_problems(root)]
 
 
 def append(path, text):
@@ -247,11 +229,11 @@ def replace(path, before, after):
 
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
-    (lambda root: append(root / "compiler/cli/remote.cpp", 'auto head = run({"git", "status"});\n'),
+    (lambda root: append(root / "tools/cli/remote.cpp", 'auto head = run({"git", "status"});\n'),
      "use platform::GitRepository"),
-    (lambda root: append(root / "compiler/cli/commands/import.cpp", 'auto r = run({"ssh", host});\n'),
+    (lambda root: append(root / "tools/cli/commands/import.cpp", 'auto r = run({"ssh", host});\n'),
      "use remote::SshTransport"),
-    (lambda root: append(root / "compiler/cli/commands/init.cpp", "std::ofstream file(path);\n"),
+    (lambda root: append(root / "tools/cli/commands/init.cpp", "std::ofstream file(path);\n"),
      "use a platform::Destination"),
     (lambda root: append(root / "compiler/checks/jobs.cpp", 'auto engine = "nomad";\n'), "names the engine nomad"),
     (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'),
@@ -271,7 +253,7 @@ MISTAKES = [
                          "target_link_libraries(herdc_host_backends PRIVATE herdc_pipeline)\n"),
      "link each other in a cycle"),
     (lambda root: append(root / "compiler/CMakeLists.txt",
-                         "set_target_properties(herdc_api PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)\n"),
+                         "set_target_properties(herdc_checks PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)\n"),
      "hides a cycle"),
     (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"),
      "only compiler/support/base/json"),
@@ -279,14 +261,14 @@ MISTAKES = [
      "only compiler/frontend/syntax/antlr/"),
     (lambda root: append(root / "compiler/support/source/span.h", '#include "tests/support/files.h"\n'),
      "the compiler includes tests"),
-    (lambda root: replace(root / "compiler/CMakeLists.txt", "herdc_layer(support/source INCLUDES base)",
-                          "herdc_layer(support/source INCLUDES base model)"),
-     "source includes ['model', 'support/base']"),
-    (lambda root: replace(root / PAGE, "\nsupport/source: base\n", "\nsupport/source: base cli\n"), "in a cycle"),
-    (lambda root: replace(root / PAGE, "\ntools/lsp: project\n", "\ntools/lsp: project planner\n"),
-     "top-level folders include each other"),
+    (lambda root: append(root / "compiler/pipeline/compile.cpp", '#include "tools/plan/preview.h"\n'),
+     "pipeline may not include"),
+    (lambda root: replace(root / "compiler/CMakeLists.txt", "support/source INCLUDES", "support/source INCLUDES model"),
+     "in a cycle"),
+    (lambda root: replace(root / "tools/CMakeLists.txt", "lock INCLUDES", "lock INCLUDES deploy/planner"),
+     "folders include each other"),
     (lambda root: shutil.copytree(root / "compiler/support/source", root / "compiler/support/extra"),
-     "extra is not in the table"),
+     "extra is in no layer"),
 ]
 
 
@@ -295,10 +277,8 @@ def try_mistakes(root):
     for make, expected in MISTAKES:
         with tempfile.TemporaryDirectory() as directory:
             copy = Path(directory)
-            for part in ("compiler", "tests/support"):
+            for part in (*TOP_FOLDERS, "tests/support"):
                 shutil.copytree(root / part, copy / part)
-            (copy / "docs").mkdir()
-            shutil.copy(root / PAGE, copy / PAGE)
             make(copy)
             found = problems(copy)
             if not any(expected in line for line in found):

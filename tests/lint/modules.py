@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Checks that the Bash modules in compiler/runtime/ and compiler/backend/*/runtime/ follow the conventions of
-compiler/runtime/README.md: explicit imports without cycles, one owner for each name among the folders of a script, no
+"""Checks that the Bash modules in runtime/ follow the conventions of
+runtime/README.md: explicit imports without cycles, one owner for each name among the folders of a script, no
 use of a caller's locals, no unchecked output of a container, and no unchecked change of a file.
 
   modules.py [ROOT]           prints each violation; exits with status 1 if there are any
@@ -62,10 +62,15 @@ def is_environment(name):
     return name == name.upper()
 
 
+def library_scripts(root):
+    """Returns the Bash library. The playbook and the installer do not import it."""
+    folders = [folder for folder in (root / "runtime").iterdir() if folder.name not in ("playbook", "installer")]
+    return [path for folder in folders for path in folder.rglob("*.sh")]
+
+
 def read_modules(root):
-    runtime = root / "compiler/runtime"
-    paths = {str(path.relative_to(runtime).with_suffix("")): path for path in runtime.glob("*/**/*.sh")}
-    paths |= {f"{path.parts[-3]}/{path.stem}": path for path in root.glob("compiler/backend/*/runtime/*.sh")}
+    runtime = root / "runtime"
+    paths = {str(path.relative_to(runtime).with_suffix("")): path for path in library_scripts(root)}
     paths[ENTRY] = runtime / "import.sh"
     texts = {name: path.read_text(encoding="utf-8") for name, path in sorted(paths.items())}
     names = [name for name, text in texts.items() if not text.startswith("#!")]
@@ -408,7 +413,7 @@ MISTAKES = [
 
 
 def try_mistakes(root):
-    entry = Module(ENTRY, "import.sh", (root / "compiler/runtime/import.sh").read_text(encoding="utf-8"))
+    entry = Module(ENTRY, "import.sh", (root / "runtime/import.sh").read_text(encoding="utf-8"))
 
     def problems_with(changes):
         return problems({ENTRY: entry} | {name: Module(name, name, text) for name, text in (SAMPLES | changes).items()})

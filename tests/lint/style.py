@@ -35,7 +35,7 @@ POSSIBLE_GUARD = re.compile(
 )
 
 # Messages that recommend a command between backticks.
-HANDLES_HOST_NAMES = re.compile(r"/compiler/(cli|deploy|remote|tools/import)/.*\.cpp$")
+HANDLES_HOST_NAMES = re.compile(r"/tools/(cli|deploy|import|secrets|ssh)/.*\.cpp$")
 FORMAT_CALL = re.compile(r'fmt::format\(\s*((?:"(?:[^"\\\n]|\\.)*"\s*)+)')
 COMMAND_WITH_FIELD = re.compile(r"(herdc|docker|git|ssh|--\w).*\{\d*\}")
 UNQUOTED_IN_SHELL = re.compile(r'\\`(herdc|docker) [^`"$\n]*\$(?!\(quoted |word\b)')
@@ -149,7 +149,7 @@ def check_script(path, text):
 def check_advice(path, text):
     """Yields an error for each recommended command with a value that does not pass the shell writer."""
     if is_shell(path):
-        if "/runtime/" in str(path.resolve()) and "/compiler/" in str(path.resolve()):
+        if path.resolve().is_relative_to(ROOT / "runtime") and "installer" not in path.parts:
             for found in UNQUOTED_IN_SHELL.finditer(text):
                 yield f"{path}:{text.count(chr(10), 0, found.start()) + 1}: pass the words of this command to `quoted`"
     elif HANDLES_HOST_NAMES.search(str(path.resolve())):

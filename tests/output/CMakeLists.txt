@@ -1,9 +1,9 @@
 # The writer against disks that fail. Exit code 77: this machine has no strace, or no mount namespaces.
 add_executable(write_tree write_tree.cpp)
-target_link_libraries(write_tree PRIVATE herdc_output herdc_options)
+target_link_libraries(write_tree PRIVATE herdc_pipeline herdc_options)
 
 add_executable(write_tree_short write_tree.cpp short_writes.cpp)
-target_link_libraries(write_tree_short PRIVATE herdc_output herdc_options)
+target_link_libraries(write_tree_short PRIVATE herdc_pipeline herdc_options)
 target_link_options(write_tree_short PRIVATE -Wl,--wrap=write)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})

@@ -99,7 +99,7 @@ CASES = {
     "drained host": case("host a", [], [EDGE], a=host(report("files", is_drained=True))),
 }
 
-# What the playbook does about each type of step in compiler/deploy/planner/steps.h.
+# What the playbook does about each type of step in tools/deploy/planner/steps.h.
 SUPPORTED = {"TakeOver", "DeliverFiles", "SetUpHost", "Encrypt", "Decrypt", "DeliverImages", "RestoreServers",
              "UpdateService", "ProvisionAgent", "Launch", "RemoveOldImages", "RemoveService", "StopWorkloads",
              "PruneAgent", "GiveLogin"}
@@ -133,7 +133,7 @@ class Refusals(unittest.TestCase):
                     self.assertIn(refusal, "\n".join(errors))
 
     def test_each_type_of_step_is_supported_or_refused(self):
-        header = (ROOT / "compiler/deploy/planner/steps.h").read_text()
+        header = (ROOT / "tools/deploy/planner/steps.h").read_text()
         steps = set(re.findall(r"\w+", re.search(r"using Work =\s+std::variant<(.*?)>", header, re.DOTALL)[1]))
         self.assertEqual(steps, SUPPORTED | set(REFUSED) | NOT_APPLICABLE)
         for name in REFUSED.values():

@@ -9,7 +9,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-ROLE = ROOT / "compiler/backend/ansible/scripts/roles/herd"
+ROLE = ROOT / "runtime/playbook/roles/herd"
 sys.path.insert(0, str(ROLE / "module_utils"))
 
 from herd import control, plans
@@ -96,7 +96,7 @@ class Situation:
             if one["kind"] == "service":
                 part = {"after": self.after.get(one["name"], []), "resources": [one]}
                 files[f"ansible/cluster.d/{one['name']}.json"] = json.dumps(part)
-        for script in [*ROLE.glob("files/*"), ROOT / "compiler/runtime/ledger/conflicts.awk"]:
+        for script in [*ROLE.glob("files/*"), ROOT / "runtime/ledger/conflicts.awk"]:
             files[f"ansible/roles/herd/files/{script.name}"] = script.read_text()
 
         manifest = {}

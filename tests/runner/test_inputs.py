@@ -95,7 +95,7 @@ class Reach(unittest.TestCase):
             self.assertEqual([source for source in pages if "#" not in source], [], test.name)
 
     def test_an_edit_of_a_backend_reaches_only_its_tests(self):
-        self.assertEqual(stale_after("compiler/backend/kubernetes/runtime"), {
+        self.assertEqual(stale_after("runtime/kubernetes"), {
             "integration/deploy_kubernetes", "integration/kubernetes", "integration/kubernetes_launch",
             "integration/scripts", "scenarios/deploy-conformance-kubernetes", "scenarios/deploy-move"})
         self.assertEqual(stale_after("tests/golden/dns/*/expected/*/dns"), {
@@ -110,7 +110,7 @@ class Reach(unittest.TestCase):
         # Most projects with a database have a migration and a backup, and many scenarios read a log.
         limits = {"jobs": 45, "backups": 30, "logs": 20, "moves": 20}
         for feature in INPUTS.declarations["features"]["docker"]:
-            for module in INPUTS.matches(f"@{feature}") & INPUTS.matches("compiler/runtime"):
+            for module in INPUTS.matches(f"@{feature}") & INPUTS.matches("runtime"):
                 with self.subTest(module):
                     self.assertLess(len(stale_after(module)), limits.get(feature, 15))
 
@@ -124,17 +124,17 @@ class Reach(unittest.TestCase):
             "job/run.sh": {"light/jobs", "scenarios/deploy-jobs", "scenarios/deploy-starter"},
         }.items():
             with self.subTest(module):
-                self.assertLessEqual(tests | {"light/deploy"}, stale_after(f"compiler/runtime/{module}"))
+                self.assertLessEqual(tests | {"light/deploy"}, stale_after(f"runtime/{module}"))
 
     def test_each_runtime_module_reaches_a_test_with_real_programs(self):
-        modules = INPUTS.matches("compiler/runtime/*/*") | INPUTS.matches("compiler/backend/*/runtime")
+        modules = INPUTS.matches("runtime/*/*")
         # light/deploy has all features, but uses none.
         tests = [test.name for test in TESTS if test.set in ("integration", "e2e") and test.name != "light/deploy"]
         self.assertEqual(modules.difference(*(STALE_INPUTS[name] for name in tests)), set())
 
     def test_an_edit_of_the_executor_reaches_every_deployment(self):
         deployments = {test.name for test in TESTS if test.set == "e2e" and "/deploy-" in test.name}
-        self.assertLessEqual(deployments, stale_after("compiler/deploy/executor"))
+        self.assertLessEqual(deployments, stale_after("tools/deploy/executor"))
 
 
 if __name__ == "__main__":

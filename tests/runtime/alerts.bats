@@ -9,7 +9,7 @@ units=$HERD_ROOT/etc/systemd/system
 setup() { new_locked_host; }
 
 check_metric() { # REPORT METRIC
-  assert_equal "${2-}" "$(awk -v status=0 -f "$repository/compiler/backend/prometheus/runtime/metrics.awk" <<<"{$1}
+  assert_equal "${2-}" "$(awk -v status=0 -f "$repository/runtime/prometheus/metrics.awk" <<<"{$1}
 {$1}")"
 }
 
@@ -34,7 +34,7 @@ END
   check_metric "$job"':"succeeded","last_run":"T"' "$metric"'=""} 1'
   check_metric "$job"':"running","last_run":"T (exit code 1)"' "$metric"'="j failed at T (exit code 1)"} 0'
   check_metric "$job"':"overdue","last_run":"T"' "$metric"'="j is overdue"} 0'
-  grep -q '"the timer is stopped' "$repository/compiler/runtime/job/timer.sh"
+  grep -q '"the timer is stopped' "$repository/runtime/job/timer.sh"
   check_metric "$job"':"scheduled","changes":["the timer is stopped or disabled"]' \
     "$metric"'="j is overdue, because its timer does not work"} 0'
 }
@@ -47,7 +47,7 @@ herd_healthy{service="a",message="a has exited; limit of 32MiB"} 0'
 }
 
 @test "a degraded array is a failed check of the host" {
-  grep -q '"the RAID array ' "$repository/compiler/runtime/deploy/reinstall.sh"
+  grep -q '"the RAID array ' "$repository/runtime/deploy/reinstall.sh"
   check_metric '"kind":"os","resource":"ops1","drift":["the RAID array md0 is degraded"]' \
     'herd_check_failed{service="",check="raid",subject="arrays",message="a RAID array is degraded"} 1'
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # The rules of scripts/ancestry.sh, with real repositories. cli/ancestry tests how herdc calls it.
 
-program=$BATS_TEST_DIRNAME/../../compiler/runtime/scripts/ancestry.sh
+program=$BATS_TEST_DIRNAME/../../runtime/scripts/ancestry.sh
 export GIT_CONFIG_GLOBAL=/dev/null GIT_AUTHOR_NAME=test GIT_COMMITTER_NAME=test EMAIL=test@example.com
 
 # commit CLONE FILE TEXT: the subject is TEXT too.

@@ -6,7 +6,7 @@
     tests/runtime/coverage.py --record LOG FILE  Run these tests, and only write their log
     tests/runtime/coverage.py --judge LOG…       Evaluate the logs of all tests, instead of running them again
 
-The figures for compiler/backend/*/runtime/ are only printed. Tests with real schedulers cover most of that code.
+The figures for the folders of the backends are only printed. Tests with real schedulers cover most of that code.
 """
 import os
 import re
@@ -17,7 +17,8 @@ import textwrap
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent
-COMPILER = TESTS.parents[1] / "compiler"
+RUNTIME = TESTS.parents[1] / "runtime"
+BACKENDS = {"chronos", "kubernetes", "marathon", "mesos", "nomad", "nomad_client", "prometheus"}
 REQUIRED_PERCENT = 85
 DEFINITION = re.compile(r"^([\w-]+)\(\) ", re.MULTILINE)
 
@@ -64,9 +65,9 @@ def print_folders(subject, directories, entered):
 
 def report(logs, required_percent):
     entered = entered_functions(logs)
-    print_folders("total of the backends", {path.parent.name: path for path in COMPILER.glob("backend/*/runtime")},
-                  entered)
-    if print_folders("total", {path.name: path for path in COMPILER.glob("runtime/*")}, entered) < required_percent:
+    print_folders("total of the backends", {name: RUNTIME / name for name in BACKENDS}, entered)
+    others = {path.name: path for path in RUNTIME.iterdir() if path.name not in {*BACKENDS, "playbook", "installer"}}
+    if print_folders("total", others, entered) < required_percent:
         sys.exit(f"the tests must enter at least {required_percent} % of the functions")
 
 

@@ -98,7 +98,7 @@ END
 
 check_lost_targets() { # ROUTES NEXT_ROUTES LOSERS
   write_file "$WORK/routes" "before ${1//; /$'\n'before }" "after ${2//; /$'\n'after }"
-  assert_equal "${3-}" "$(awk -f "$repository/compiler/runtime/proxy/lost_targets.awk" "$WORK/routes" | sort | xargs)"
+  assert_equal "${3-}" "$(awk -f "$repository/runtime/proxy/lost_targets.awk" "$WORK/routes" | sort | xargs)"
 }
 
 @test "the targets that lose requests" {

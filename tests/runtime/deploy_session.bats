@@ -189,20 +189,20 @@ END
 }
 
 @test "the programs of herdc exec and herdc logs" {
-  run_script "$repository/compiler/runtime/scripts/run_deployed.sh" shop web ops1 --exec
+  run_script "$repository/runtime/scripts/run_deployed.sh" shop web ops1 --exec
   assert_status 2
   assert_output 'it has not been deployed to this host'
   write_file "$RELEASES/services/web/core/web.sh" '#!/bin/sh' 'echo "$HERD_HOST $*"; exit 7'
   chmod +x "$RELEASES/services/web/core/web.sh"
-  run_script "$repository/compiler/runtime/scripts/run_deployed.sh" shop web ops1 --exec -- ls
+  run_script "$repository/runtime/scripts/run_deployed.sh" shop web ops1 --exec -- ls
   assert_status 7
   assert_equal 'ops1 --exec -- ls' "$stdout"
 
   write_file "$OWNER/services/web"
   on_docker 'logs *' 'echo "$*"; exit'
-  run_script "$repository/compiler/runtime/scripts/show_logs.sh" web 'shop ops1 shop::ID' --tail=5
+  run_script "$repository/runtime/scripts/show_logs.sh" web 'shop ops1 shop::ID' --tail=5
   assert_equal 'logs --timestamps --tail=5 web' "$stdout"
-  run_script "$repository/compiler/runtime/scripts/show_logs.sh" web 'shop ops1 shop::OTHER'
+  run_script "$repository/runtime/scripts/show_logs.sh" web 'shop ops1 shop::OTHER'
   assert_status 2
   assert_equal 'web on this host belongs to another deployment: shop ops1 shop::ID' "$output"
 }

@@ -42,8 +42,9 @@ new_host() {
 link_runtime() {
   local directory
   mkdir -p "$linked_runtime"
-  cp "$repository/compiler/runtime/import.sh" "$linked_runtime/"
-  for directory in "$repository"/compiler/runtime/*/ "$repository"/compiler/backend/*/runtime/; do
+  cp "$repository/runtime/import.sh" "$linked_runtime/"
+  for directory in "$repository"/runtime/*/; do
+    [[ $directory != */playbook/ && $directory != */installer/ ]] || continue
     link_folder "${directory%/}"
   done
 }
@@ -51,8 +52,7 @@ link_runtime() {
 # link_folder DIRECTORY
 link_folder() (
   trap - DEBUG # that of bats is slow
-  local folder=${1%/runtime} path
-  folder=${folder##*/}
+  local folder=${1##*/} path
   cd "$1" || exit
   exec >"$linked_runtime/$folder.sh"
   grep -rLx '# shellcheck shell=bash' -- * | while read -r path; do
@@ -172,7 +172,7 @@ assert_only_listed_files() {
   unlisted=$(cd "$HERD_ROOT" && LC_ALL=C find . -regextype posix-extended ! -type d -cnewer "$FAKE/started" \
     -regex '\./(etc|run|usr|var)/.*|.*herd.*' ! -path './var/lib/docker/*' ! -path ./run/docker.pid \
     ! -regex "\.$(<"$layout_pattern")" 2>/dev/null) || true # a background process may be deleting files
-  [[ -z $unlisted ]] || fail "not in compiler/runtime/common/layout.txt:"$'\n'"$unlisted"
+  [[ -z $unlisted ]] || fail "not in runtime/common/layout.txt:"$'\n'"$unlisted"
 }
 
 # run_script_as UID PATH [ARG...]: like run_script, for a script that checks EUID. Bash takes that from the environment.

@@ -11,7 +11,7 @@ name_logs() { on_docker 'logs --timestamps *' 'id=${*: -1}; echo "${db[$id.name]
 # assert_kept LOG...: the kept logs of `web`, the oldest first.
 assert_kept() { assert_equal "$*" "$(cat "$logs"/shop/web/* | paste -s -d ' ')"; }
 
-previous() { run_script "$repository/compiler/runtime/scripts/show_logs.sh" web 'shop ops1 shop::ID' "$@"; }
+previous() { run_script "$repository/runtime/scripts/show_logs.sh" web 'shop ops1 shop::ID' "$@"; }
 
 setup_file() {
   new_host

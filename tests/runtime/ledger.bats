@@ -3,7 +3,7 @@
 # The script with the rule of the ledger must find the same conflicts as herdc; see unit/model_ledger_test.cpp.
 load harness
 
-script=$repository/compiler/runtime/ledger/conflicts.awk
+script=$repository/runtime/ledger/conflicts.awk
 
 # Writes a directory for each edit of the table, with the files title, old, new, allowed and conflicts.
 setup_file() {

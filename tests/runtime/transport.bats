@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2016,SC2154
-# The host's side of a session, from its start script to the forks. compiler/remote/session.h describes the frames.
+# The host's side of a session, from its start script to the forks. tools/ssh/session.h describes the frames.
 load harness
 load deploy
 
@@ -9,7 +9,7 @@ RELEASE=aaaaaaaaaaaaaaaa
 
 setup() {
   new_locked_host
-  cp "$repository/compiler/remote/scripts/session.pl" "$WORK/"
+  cp "$repository/tools/ssh/scripts/session.pl" "$WORK/"
 }
 
 # open_session: starts a session with the files of $WORK. Sets `has_sent_shared` to `yes` or the empty string.
@@ -23,7 +23,7 @@ open_session() {
   mkfifo "$FAKE"/{requests,answers}
   BASH_ENV=$repository/tests/runtime/stubs.bash PATH=$FAKE/bin:$stub_programs:$REAL_PATH \
     marker=started parent=${KEPT%/*} size=$(stat --format=%s "$archive") digest=$digest \
-    sh "$repository/compiler/remote/scripts/start_session.sh" tree/machines/deploy.sh \
+    sh "$repository/tools/ssh/scripts/start_session.sh" tree/machines/deploy.sh \
     <"$FAKE/requests" >"$FAKE/answers" 2>"$FAKE/session.log" 3>&- 4>&- &
   session=$!
   exec {requests}>"$FAKE/requests" {answers}<"$FAKE/answers"

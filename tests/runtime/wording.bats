@@ -21,8 +21,8 @@ check_gate_advice() { check_advice service/gate "adapt_gate_advice zk <<<'$1'" "
 
 # refute_in_runtime REGEX [EXCEPTIONS]: no string in a module may match.
 refute_in_runtime() {
-  local compiler=$BATS_TEST_DIRNAME/../../compiler found
-  found=$(grep -rnE --include='*.sh' "^[^#]*[\"'].*($1)" "$compiler/runtime" "$compiler"/backend/*/runtime |
+  local runtime=$BATS_TEST_DIRNAME/../../runtime found
+  found=$(grep -rnE --include='*.sh' --exclude-dir={playbook,installer} "^[^#]*[\"'].*($1)" "$runtime" |
     grep -vE "${2:-^$}") || true
   assert_equal '' "$found"
 }
@@ -73,7 +73,7 @@ END
   assert_equal 'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b' \
     "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
       --arg changed_secrets '' \
-      --from-file "$repository/compiler/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')"
+      --from-file "$repository/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')"
 }
 
 @test "the output of apt is not part of the progress of a launch" {

@@ -1,4 +1,4 @@
-#include "compiler/deploy/checkout/checkout.h"
+#include "tools/deploy/checkout/checkout.h"
 
 #include <fmt/format.h>
 

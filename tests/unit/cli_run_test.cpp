@@ -1,10 +1,10 @@
 #include <sstream>
 
-#include "compiler/cli/commands.h"
-#include "compiler/cli/project.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
+#include "tools/cli/commands.h"
+#include "tools/cli/project.h"
 
 namespace herdc::cli {
 namespace {

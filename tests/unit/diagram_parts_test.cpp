@@ -1,5 +1,5 @@
-#include "compiler/tools/diagram/labels.h"
 #include "tests/unit/catch.h"
+#include "tools/graph/labels.h"
 
 namespace herdc::diagram {
 namespace {

@@ -1,5 +1,5 @@
-#include "compiler/diff/changed_lines.h"
 #include "tests/unit/catch.h"
+#include "tools/plan/changed_lines.h"
 
 namespace herdc::diff {
 namespace {

@@ -1,5 +1,5 @@
-#include "compiler/diff/excerpts.h"
 #include "tests/unit/catch.h"
+#include "tools/plan/excerpts.h"
 
 namespace herdc::diff {
 namespace {

@@ -1,5 +1,5 @@
-#include "compiler/diff/source_outline.h"
 #include "tests/unit/catch.h"
+#include "tools/plan/source_outline.h"
 
 using herdc::diff::SourceOutline;
 

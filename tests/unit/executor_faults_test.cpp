@@ -1,6 +1,6 @@
-#include "compiler/deploy/executor/session.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/fake_cluster.h"
+#include "tools/deploy/executor/session.h"
 
 namespace herdc::deploy {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <regex>
 
-#include "compiler/deploy/planner/routes/route_moves.h"
-#include "compiler/diff/route_table.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/planner/routes/route_moves.h"
+#include "tools/plan/route_table.h"
 
 namespace herdc::deploy::simulation {
 namespace {

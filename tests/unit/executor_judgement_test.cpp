@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
-#include "compiler/deploy/planner/judgement.h"
-#include "compiler/deploy/planner/secret_users.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/planner/judgement.h"
+#include "tools/deploy/planner/secret_users.h"
 
 namespace herdc::deploy {
 namespace {

@@ -1,9 +1,9 @@
 #include <ranges>
 
-#include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/planner/intent.h"
 
 namespace herdc::deploy {
 namespace {

@@ -1,11 +1,11 @@
 #include <sstream>
 
-#include "compiler/deploy/executor/display/renderer.h"
-#include "compiler/deploy/executor/display/summary.h"
-#include "compiler/deploy/executor/session.h"
-#include "compiler/deploy/executor/waits/wait.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/fake_cluster.h"
+#include "tools/deploy/executor/display/renderer.h"
+#include "tools/deploy/executor/display/summary.h"
+#include "tools/deploy/executor/session.h"
+#include "tools/deploy/executor/waits/wait.h"
 
 namespace herdc::deploy {
 namespace {

@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/record.h"
+#include "tools/deploy/planner/record.h"
 
 #include "compiler/support/base/hash.h"
 #include "tests/unit/catch.h"

@@ -2,12 +2,12 @@
 
 #include <csignal>
 
-#include "compiler/deploy/executor/queries.h"
-#include "compiler/deploy/executor/rollout/rollout.h"
-#include "compiler/deploy/executor/rollout/traffic.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/executor/queries.h"
+#include "tools/deploy/executor/rollout/rollout.h"
+#include "tools/deploy/executor/rollout/traffic.h"
 
 namespace herdc::deploy {
 namespace {

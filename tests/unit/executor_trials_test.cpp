@@ -1,5 +1,5 @@
-#include "compiler/deploy/planner/trials.h"
 #include "tests/unit/catch.h"
+#include "tools/deploy/planner/trials.h"
 
 namespace herdc::deploy {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <csignal>
 
-#include "compiler/deploy/executor/hosts.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
+#include "tools/deploy/executor/hosts.h"
 
 namespace herdc::deploy {
 

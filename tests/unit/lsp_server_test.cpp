@@ -4,8 +4,8 @@
 
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/memory_file_system.h"
-#include "compiler/tools/lsp/server.h"
 #include "tests/unit/catch.h"
+#include "tools/lsp/server.h"
 
 namespace herdc {
 namespace {

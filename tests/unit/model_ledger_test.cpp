@@ -1,6 +1,6 @@
 #include <fstream>
 
-#include "compiler/model/topology/ledger/conflicts.h"
+#include "compiler/model/ledger/conflicts.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/planner/planner.h"
+#include "tools/deploy/planner/planner.h"
 
 namespace herdc::deploy {
 

@@ -1,7 +1,7 @@
 #include <functional>
 
-#include "compiler/tools/fix/fix_resolver.h"
 #include "tests/unit/catch.h"
+#include "tools/fix/fix_resolver.h"
 
 namespace herdc::tools {
 namespace {

@@ -1,10 +1,10 @@
 #include "compiler/backend/ansible/backend.h"
 
-#include <herdc/embedded_ansible_scripts.h>
+#include <herdc/embedded_playbook.h>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/model/topology/launchers.h"
-#include "compiler/runtime/runtime.h"
+#include "compiler/linker/runtime.h"
+#include "compiler/model/topology/engines/launchers.h"
 
 namespace herdc::ansible {
 
@@ -26,7 +26,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   add_resources(input, deployment, tags, tree);
   add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input, plays))));
   add("site.yml", with_banner().append(print_playbook(plays, tags, cluster.span)));
-  for (const auto& file : embedded::ansible_scripts) add_copy(file.path, file.bytes);
+  for (const auto& file : embedded::playbook) add_copy(file.path, file.bytes);
 
   runtime::add_module(tree, "common/capture", cluster);  // for files/launcher.sh
 

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/ssh.h"
+#include "compiler/model/ssh.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"

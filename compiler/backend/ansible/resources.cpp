@@ -4,8 +4,8 @@
 
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/backend/api/deployment.h"
+#include "compiler/model/alerts.h"
 #include "compiler/model/secrets_file.h"
-#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/routes.h"

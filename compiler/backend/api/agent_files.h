@@ -7,7 +7,7 @@
 #include "compiler/backend/api/state.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/formats/artifact/shell_words.h"
-#include "compiler/model/topology/engines/agent_secrets.h"
+#include "compiler/model/credentials/agent_secrets.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/sink.h"
 

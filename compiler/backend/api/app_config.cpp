@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/model/topology/engines/agent_secrets.h"
+#include "compiler/model/credentials/agent_secrets.h"
 
 namespace herdc::backend {
 

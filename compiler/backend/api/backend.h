@@ -8,11 +8,11 @@
 #include "compiler/backend/api/changes.h"
 #include "compiler/backend/api/engine.h"
 #include "compiler/backend/api/state.h"
+#include "compiler/checks/rule.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/model.h"
-#include "compiler/model/topology/rule.h"
 #include "compiler/support/diagnostics/sink.h"
 #include "compiler/support/source/provenance.h"
 

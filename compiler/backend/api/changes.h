@@ -11,10 +11,10 @@
 
 #include "compiler/backend/api/engine.h"
 #include "compiler/backend/api/state.h"
+#include "compiler/checks/model_diff.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
-#include "compiler/model/topology/ledger/conflicts.h"
-#include "compiler/model/topology/model_diff.h"
+#include "compiler/model/ledger/conflicts.h"
 #include "compiler/support/diagnostics/sink.h"
 
 /// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and

@@ -8,9 +8,9 @@
 
 #include "compiler/backend/api/backend.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/ledger/ledger.h"
 #include "compiler/model/relocations.h"
-#include "compiler/model/topology/ledger/ledger.h"
-#include "compiler/model/topology/ssh.h"
+#include "compiler/model/ssh.h"
 
 namespace herdc::backend {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "compiler/model/credentials/agent_secrets.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/stored_secrets.h"
-#include "compiler/model/topology/engines/agent_secrets.h"
 
 namespace herdc::backend {
 

@@ -6,13 +6,13 @@
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
+#include "compiler/linker/launch_script.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/environment.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/topology/engines/marathons.h"
-#include "compiler/model/topology/environment.h"
-#include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
-#include "compiler/runtime/launch_script.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 

@@ -10,13 +10,13 @@
 #include "compiler/backend/docker/isolation.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
+#include "compiler/linker/runtime.h"
+#include "compiler/model/alerts.h"
 #include "compiler/model/start_order.h"
-#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
-#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::docker {

@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 
 #include "compiler/backend/docker/scripts.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/networks.h"
-#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {

@@ -7,7 +7,7 @@
 
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/runtime/runtime.h"
+#include "compiler/linker/runtime.h"
 
 namespace herdc::docker {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/backend/docker/scripts.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/networks.h"
-#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::docker {

@@ -8,7 +8,7 @@
 #include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/run_command.h"
 #include "compiler/images/contexts.h"
-#include "compiler/runtime/runtime.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {

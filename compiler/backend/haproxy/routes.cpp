@@ -9,8 +9,8 @@
 
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
+#include "compiler/model/environment.h"
 #include "compiler/model/topology/engines/marathons.h"
-#include "compiler/model/topology/environment.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {

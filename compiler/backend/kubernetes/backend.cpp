@@ -8,7 +8,7 @@
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/backend/kubernetes/launch_script.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/support/base/parallel.h"
 #include "compiler/support/base/text.h"
 

@@ -8,8 +8,8 @@
 #include "compiler/images/data_owner.h"
 #include "compiler/images/deployed_reference.h"
 #include "compiler/images/run_options.h"
+#include "compiler/model/credentials/logins.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::kubernetes {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "compiler/linker/launch_script.h"
+#include "compiler/model/credentials/logins.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/logins.h"
-#include "compiler/runtime/launch_script.h"
 
 namespace herdc::kubernetes {
 

@@ -4,9 +4,9 @@
 
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/checks/model_diff.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/model_diff.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -3,8 +3,8 @@
 #include <map>
 
 #include "compiler/formats/artifact/lines.h"
-#include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/ledger/ledger.h"
+#include "compiler/model/ledger/ledger.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 

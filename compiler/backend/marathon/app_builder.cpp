@@ -12,9 +12,9 @@
 #include "compiler/images/deployed_reference.h"
 #include "compiler/images/limits.h"
 #include "compiler/images/run_options.h"
+#include "compiler/model/credentials/agent_secrets.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/model/topology/placement.h"
 #include "compiler/support/base/text.h"
 

@@ -8,8 +8,8 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/topology/engines/marathons.h"
-#include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/parallel.h"
 

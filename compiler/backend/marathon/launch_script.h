@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "compiler/backend/api/backend.h"
-#include "compiler/runtime/launch_script.h"
+#include "compiler/linker/launch_script.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {

@@ -9,12 +9,12 @@
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/launch_script.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
-#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/model/topology/port_variables.h"
+#include "compiler/model/topology/engines/port_variables.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {

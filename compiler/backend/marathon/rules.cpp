@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/api/capacity.h"
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
+#include "compiler/model/environment.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/capacity.h"
 #include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/topology/engines/marathons.h"
-#include "compiler/model/topology/environment.h"
 #include "compiler/model/units.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"

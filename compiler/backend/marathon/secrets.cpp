@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/marathon/app_builder.h"
+#include "compiler/model/credentials/agent_secrets.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/engines/agent_secrets.h"
 
 namespace herdc::marathon {
 namespace {

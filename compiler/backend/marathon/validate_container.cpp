@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "compiler/backend/marathon/validate.h"
+#include "compiler/model/credentials/agent_secrets.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/schema/docker_options.h"
-#include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {

@@ -9,10 +9,10 @@
 
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/credentials/logins.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/logins.h"
 
 namespace herdc::mesos {
 namespace {

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
-#include "compiler/runtime/runtime.h"
 
 namespace herdc::mesos {
 namespace {

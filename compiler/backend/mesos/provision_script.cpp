@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/runtime/runtime.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::mesos {

@@ -4,11 +4,11 @@
 #include <array>
 
 #include "compiler/backend/mesos/backend.h"
+#include "compiler/model/environment.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/topology/engines/marathons.h"
-#include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {

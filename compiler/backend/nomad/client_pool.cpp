@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/credentials/logins.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/logins.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 

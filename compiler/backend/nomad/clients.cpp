@@ -1,14 +1,13 @@
 #include "compiler/backend/nomad/clients.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_nomad_scripts.h>
 
 #include "compiler/backend/nomad/client_pool.h"
 #include "compiler/images/packages.h"
+#include "compiler/linker/runtime.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
-#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::nomad {
@@ -92,7 +91,7 @@ void emit_keys_script(const model::Model& model, artifact::Tree& tree) {
   for (const auto service : model::all<model::ServiceView>(model)) {
     if (!topology::is_nomad(*service) || !topology::nomad_servers(model, model.id_of(*service)).ca) continue;
     Lines lines(service.provides().span());
-    const auto text = trim(embedded::nomad_scripts.front().bytes, "\n");
+    const auto text = trim(runtime::file("scripts/nomad_keys.sh"), "\n");
     const auto end_of_shebang = text.find('\n');
     lines.add(text.substr(0, end_of_shebang)).add(image::banner).add(text.substr(end_of_shebang + 1));
     tree.add(lines.finish("nomad/keys.sh", "cluster " + model[model.cluster].name, true));

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "compiler/linker/launch_script.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/engines/nomad.h"
-#include "compiler/runtime/launch_script.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::nomad {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "compiler/backend/api/capacity.h"
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/backend/nomad/jobs.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/capacity.h"
 #include "compiler/model/units.h"
 
 namespace herdc::nomad {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/prometheus/cluster.h"
-#include "compiler/model/topology/alerts.h"
-#include "compiler/runtime/runtime.h"
+#include "compiler/linker/runtime.h"
+#include "compiler/model/alerts.h"
 
 namespace herdc::prometheus {
 namespace {

@@ -1,7 +1,7 @@
 #include "compiler/backend/pxe/installation.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_pxe_scripts.h>
+#include <herdc/embedded_installer.h>
 
 #include "compiler/backend/pxe/install_settings.h"
 #include "compiler/model/topology/servers.h"
@@ -34,7 +34,7 @@ void emit_installations(const model::Model& model, const std::string& owner, art
     tree.add(settings_script(model, role).finish(topology::install_settings(group.name), owner, false));
   }
   const auto span = topology::server_block<model::PxeView>(model)->span;
-  for (const auto& file : embedded::pxe_scripts) {
+  for (const auto& file : embedded::installer) {
     tree.add(artifact::Lines(span)
                  .add(image::banner)
                  .add(file.bytes.substr(0, file.bytes.size() - 1))

@@ -3,8 +3,8 @@
 #include <map>
 #include <set>
 
+#include "compiler/model/ssh.h"
 #include "compiler/model/topology/servers.h"
-#include "compiler/model/topology/ssh.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::topology {

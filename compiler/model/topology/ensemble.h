@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "compiler/model/environment.h"
 #include "compiler/model/model.h"
-#include "compiler/model/topology/environment.h"
 
 namespace herdc::topology {
 

@@ -19,7 +19,9 @@ void throw_on_internal_error() {
 }
 
 void internal_error(std::string_view message, std::string_view file, int line) {
-  if (const auto root = file.rfind("compiler/"); root != std::string_view::npos) file.remove_prefix(root);
+  for (const auto* top : {"compiler/", "tools/"}) {
+    if (const auto root = file.rfind(top); root != std::string_view::npos) file.remove_prefix(root);
+  }
   const auto report = fmt::format(
       "herdc: internal error, please report: assertion failed at {}:{}: {}\n"
       "  note: this is a bug in herdc, not in your project\n"

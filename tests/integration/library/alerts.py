@@ -327,9 +327,9 @@ class Alerts(unittest.TestCase):
             for time, samples in ((120, []), (139, [{"labels": '{service="web", kind="version"}', "value": 1}]))])
 
     def test_a_hanging_job_has_a_message_that_names_its_timeout(self):
-        script = (ROOT / "compiler/runtime/job/outcomes.sh").read_text()
+        script = (ROOT / "runtime/job/outcomes.sh").read_text()
         lines = [
-            "source compiler/runtime/common/messages.sh",
+            "source runtime/common/messages.sh",
             "hours=25 service=nightly",
             *re.findall(r'^ +message\+?=".*', script, re.MULTILINE),
             'printf %s "$service: $message"']

@@ -17,7 +17,8 @@ for name in CLI archive.h archive_entry.h boost fmt mimalloc.h nettle nlohmann r
   ln -s "/usr/include/$name" "$WORK/include/"
 done
 
-jq --raw-output '.[] | select(.command | test(" -o compiler/")) | select(.file | test("cmake_pch|/embedded/") | not)
+jq --raw-output '.[] | select(.command | test(" -o (compiler|tools)/"))
+  | select(.file | test("cmake_pch|/embedded/") | not)
   | [.file, (.command | match("(-[ID]|-isystem )[^ ]+"; "g").string | select(. != "-isystem /usr/include"))]
   | join(" ")' \
   "${HERDC%/*}/compile_commands.json" >"$WORK/units"
@@ -26,7 +27,7 @@ jq --raw-output '.[] | select(.command | test(" -o compiler/")) | select(.file |
 cut -d ' ' -f 1 "$WORK/units" | tee "$WORK/compiled" | xargs cat | grep '^#include' >"$WORK/included"
 while read -r file; do
   grep -qF "$file" "$WORK/compiled" "$WORK/included" || fail "$file would not be compiled"
-done < <(cd "$root" && find compiler -name '*.cpp' ! -name static_libraries.cpp)
+done < <(cd "$root" && find compiler tools -name '*.cpp' ! -name static_libraries.cpp)
 
 cd "$WORK" # zig writes the objects here
 # Debian 12's Boost would use std::unary_function, which libc++ has removed.

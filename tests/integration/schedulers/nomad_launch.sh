@@ -15,7 +15,7 @@ mkdir -p "$WORK/keys" /etc/nomad /etc/herd/secrets
   export XDG_CONFIG_HOME=$WORK/config
   echo 'cluster keys {}' >cluster.herd
   printf 'secret nomad-%s {}\n' ca ca-key {server,client,reader}-tls gossip-key token >>cluster.herd
-  bash "$root/compiler/backend/nomad/scripts/keys.sh" nomad >/dev/null
+  bash "$root/runtime/scripts/nomad_keys.sh" nomad >/dev/null
   herdc secret get nomad-ca >/etc/herd/secrets/ca.pem
   herdc secret get nomad-server-tls >/etc/herd/secrets/server.pem
   herdc secret get nomad-token >/etc/herd/secrets/token

@@ -25,7 +25,7 @@ done
 # quotes, which is always intended in generated data.
 shellcheck --norc --exclude=SC2016 "${scripts[@]}" || status=1
 # The linked files of the runtime disable shellcheck, so it checks their sources.
-shellcheck compiler/runtime/*/*.sh compiler/runtime/*/*/*.sh compiler/backend/*/runtime/*.sh || status=1
+shellcheck runtime/*/*.sh runtime/*/*/*.sh || status=1
 for script in stdlib/*/*.pl; do
   perl -c "$script" 2>/dev/null || { perl -c "$script" || status=1; }
 done

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """An ssh that holds back the end of the first command that matches ~/pattern, for as long as ~/paused exists.
 
-The command is either that of ssh, or one in a session, whose frames compiler/remote/session.h describes.
+The command is either that of ssh, or one in a session, whose frames tools/ssh/session.h describes.
 """
 import os
 import re

@@ -2,4 +2,4 @@
 add_library(herdc_antlr STATIC)
 herdc_sources(herdc_antlr error_strategy.cpp parse_tokens.cpp token_stream.cpp)
 target_include_directories(herdc_antlr PRIVATE ${CMAKE_SOURCE_DIR})
-target_link_libraries(herdc_antlr PRIVATE herdc_grammar herdc_diagnostics herdc_options)
+target_link_libraries(herdc_antlr PRIVATE herdc_grammar herdc_support herdc_options)

@@ -1,8 +1,8 @@
 #include "compiler/model/topology/engines/marathons.h"
 
+#include "compiler/model/environment.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/routes.h"
 
 namespace herdc::topology {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/model/topology/secret_outputs.h"
+#include "compiler/model/secret_outputs.h"
 #include "compiler/model/views.h"
 
 /// How launchers, proxies and Nomad clients reach the servers of a service with `provides = "nomad"`.

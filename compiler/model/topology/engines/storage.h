@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "compiler/model/relocations.h"
-#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/views.h"
 
 /// Where the apps and jobs on schedulers keep their data. runtime/launcher/mounts.sh derives the same facts

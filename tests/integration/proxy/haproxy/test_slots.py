@@ -12,7 +12,7 @@ from proxy import STOP_SECONDS
 from proxy_backends import Marathon, is_holding, may_finish
 from slots import APP, BACKEND, ONE, THREE, TWO, filled, serving, stay
 
-FAILURES = Path(__file__).parents[4] / "compiler/runtime/proxy/failures.awk"
+FAILURES = Path(__file__).parents[4] / "runtime/proxy/failures.awk"
 
 
 class Held:

@@ -127,7 +127,7 @@ services() {
   serve 0.0.0.0 7001
   serve 10.0.1.2 7002
   compile "$integration/schedulers/mesos_first_boot/services.herd"
-  first_boot "$root/compiler/backend/pxe/scripts/first_boot.sh"
+  first_boot "$root/runtime/installer/first_boot.sh"
   assert_equal "the services" "alone: $lacks_peers
 database: $has_data
 majority: $starts

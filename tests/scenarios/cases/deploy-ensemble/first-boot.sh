@@ -11,8 +11,8 @@ start source at_switch python3 -m http.server --directory "$served" 8000
 first_boot() {
   on "$2" sh -c \
     'command -v jq && command -v curl || { apt-get update && apt-get install --yes curl jq; }' >/dev/null 2>&1
-  on "$2" tee /root/first_boot.sh <"$root/compiler/backend/pxe/scripts/first_boot.sh" >/dev/null
-  on "$2" tee /root/first_boot.jq <"$root/compiler/backend/pxe/scripts/first_boot.jq" >/dev/null
+  on "$2" tee /root/first_boot.sh <"$root/runtime/installer/first_boot.sh" >/dev/null
+  on "$2" tee /root/first_boot.jq <"$root/runtime/installer/first_boot.jq" >/dev/null
   expect "$1" "$2" sh -ec "bash /root/first_boot.sh fetch ${3:-$2} ops http://$network.1:1 http://$network.1:8000
     bash /root/first_boot.sh deploy ${3:-$2} ops"
 }

@@ -1,0 +1,49 @@
+#include "compiler/model/credentials/logins.h"
+
+#include "compiler/model/topology/engines/candidates.h"
+#include "compiler/model/workloads.h"
+
+namespace herdc::topology {
+namespace {
+
+std::string registry_of_image(const model::Model& model, const model::Declaration& image) {
+  if (image.kind != schema::BlockType::base) {
+    return registry_host(model::ClusterView(model[model.cluster]).registry().value_or(""));
+  }
+  const auto name = model::name_of_base(image);
+  return name ? registry_host(name->repository) : "";
+}
+
+}  // namespace
+
+std::string registry_host(std::string_view reference) {
+  return std::string(reference.substr(0, reference.find('/')));
+}
+
+Logins all_logins(const model::Model& model) {
+  Logins logins;
+  if (!model.cluster.valid()) return logins;
+  for (const auto& [registry, login] : model::ClusterView(model[model.cluster]).login()) {
+    if (login.username() && password_of(model, login)) logins.emplace(registry, login);
+  }
+  return logins;
+}
+
+Logins logins_of(const model::Model& model, model::DeclId id) {
+  const auto declared = all_logins(model);
+  Logins needed;
+  if (declared.empty()) return needed;
+  const auto pool = model::as<model::SlavesView>(model[id]);
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::builds &&
+        (pool ? serves(model, pool, model[edge.from]) : edge.from == id)) {
+      if (const auto login = declared.find(registry_of_image(model, model[edge.to]));
+          login != declared.end()) {
+        needed.insert(*login);
+      }
+    }
+  }
+  return needed;
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "tools/deploy/planner/scope.h"
+
+/// The deployment record, in which the hosts keep the ledger that was deployed. The playbook's record.awk is
+/// its twin, and docs/contributing/internal_formats.md has the format.
+namespace herdc::deploy {
+
+/// What has been deployed. Each machine has a copy; see `merge_records`.
+struct Record {
+  std::uint32_t serial = 0;  ///< grows with each change, so the highest one is the latest
+  /// Also has the old entries of an unfinished change, and the data of removed workloads.
+  ledger::Ledger ledger = {};
+  std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
+
+  bool operator==(const Record&) const = default;
+};
+
+/// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
+std::string write_record(const Record& record);
+/// Parses the result of `write_record`, or "" as an empty record. Fails on damage or an invalid name.
+Result<Record> parse_record(std::string_view text);
+/// Returns whether `text` is a record of an earlier herdc, which had no ledger.
+bool predates_ledger(std::string_view text);
+
+/// Combines the records of several hosts, keyed by host, for a deployment of the ledger `next`.
+///
+/// The result is the latest record, with the secrets and the services' hosts and data of all records. No host
+/// can then hide where another one keeps data, or what it has received itself. An entry about a host is
+/// outdated if this host's later record lacks it, or if those of the service's new host and of one more do.
+/// Unless there is just one record, data is `unconfirmed` if only its own host has the entry.
+Record merge_records(const std::map<std::string, Record>& records, const ledger::Ledger& next);
+
+/// Adds the data of `next` that deploying `workload` to `hosts` can create, as `unconfirmed`.
+void record_possible_data(const ledger::Ledger& next, const std::string& workload, const Names& hosts,
+                          Record& record);
+
+/// The workloads that a deployment has updated.
+struct Updated {
+  std::map<std::string, Names> hosts = {};  ///< on which each is up to date; any for one on a scheduler
+  Names completed = {};                     ///< those that are up to date everywhere
+  bool is_complete = false;                 ///< whether that is true of all
+};
+
+/// Adds the entries of `next` that have been deployed, and drops those that they replace. The data of a
+/// removed workload stays until another one has taken it over.
+void record_updates(const ledger::Ledger& next, const Updated& updated, Record& record);
+
+}  // namespace herdc::deploy

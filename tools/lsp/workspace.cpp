@@ -1,0 +1,125 @@
+#include "tools/lsp/workspace.h"
+
+#include <filesystem>
+
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/overlay_file_system.h"
+#include "compiler/support/platform/git.h"
+#include "compiler/support/platform/repository.h"
+
+namespace herdc::lsp {
+
+std::string relative_to(const std::string& root, const std::string& absolute) {
+  return std::filesystem::path(absolute).lexically_normal().lexically_relative(root).string();
+}
+
+const std::deque<Index>& Analysis::indexes() {
+  if (built_indexes.empty()) {
+    for (const auto& run : check.runs) {
+      if (run->compilation.session != nullptr) built_indexes.emplace_back(run->compilation);
+    }
+  }
+  return built_indexes;
+}
+
+std::vector<tools::CompileSettings> Analysis::environments() const {
+  std::vector<tools::CompileSettings> all;
+  for (const auto& name : check.environments) all.emplace_back(settings).choices.environment = name;
+  return all;
+}
+
+bool declares_cluster(const Analysis& analysis) {
+  for (const auto& file : analysis.check.runs.front()->compilation.program.files) {
+    for (const auto& item : file.items) {
+      if (const auto* block = std::get_if<ast::Block>(&item.node);
+          block != nullptr && block->kind.text == "cluster") {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+std::unique_ptr<tools::CompiledProject> compile_for_completion(const tools::Project& project,
+                                                               const std::string& path,
+                                                               std::uint32_t offset) {
+  tools::CompileSettings settings{.last = pipeline::Phase::model};
+  auto run = tools::compile_project(project, settings);
+  const auto& compilation = run->compilation;
+  if (compilation.session == nullptr) return run;
+  const auto& environments = compilation.session->evaluator().symbols().project->environments;
+  if (environments.empty()) return run;
+  const Span point{compilation.sources.find(path).value_or(FileId{}), offset, offset};
+  const auto around =
+      std::ranges::find_if(environments, [&](const auto* one) { return touches(one->body->span, point); });
+  settings.choices.environment = (around != environments.end() ? *around : environments.front())->name.text;
+  return tools::compile_project(project, settings);
+}
+
+tools::Project Workspace::open(const std::string& entry, const Buffers& edits) const {
+  const auto root = std::filesystem::path(entry).parent_path().string();
+  auto disk = platform::open_working_tree(root, environment_);
+  auto files =
+      std::make_unique<OverlayFileSystem>(disk ? std::move(*disk) : std::make_unique<MemoryFileSystem>());
+  files->contents = edits;
+  // A document outside the root counts only if it is a file of the same repository.
+  for (const auto& [path, text] : documents) {
+    if (const auto relative = relative_to(root, path);
+        levels_up(relative) == 0 || files->status(relative).kind == FileKind::regular) {
+      files->contents.emplace(relative, text);
+    }
+  }
+  return {root, base_name(entry), std::move(files)};
+}
+
+Analysis& Workspace::analyze(const std::string& entry) {
+  if (const auto known = analyses_.find(entry); known != analyses_.end()) return known->second;
+  auto project = open(entry);
+  tools::CompileSettings settings;
+  if (auto selection = tools::read_settings(*project.files)) settings.selection = std::move(*selection);
+  auto check = tools::check_project(project, settings);
+  return analyses_.emplace(entry, Analysis{std::move(project), std::move(settings), std::move(check)})
+      .first->second;
+}
+
+std::string Workspace::find_entry(const std::string& path) {
+  const auto imports = [&](const std::string& entry) {
+    const auto& analysis = analyze(entry);
+    return analysis.check.runs.front()
+        ->compilation.sources.find(relative_to(analysis.project.root, path))
+        .has_value();
+  };
+  for (auto directory = std::filesystem::path(path); directory.has_relative_path();) {
+    directory = directory.parent_path();
+    const auto entry = (directory / tools::default_entry).string();
+    std::error_code ignored;
+    if (entry == path ||
+        ((documents.contains(entry) || std::filesystem::is_regular_file(entry, ignored)) && imports(entry))) {
+      return entry;
+    }
+  }
+  for (const auto& [other, text] : documents) {
+    if (other != path && other.ends_with(".herd") && imports(other) && declares_cluster(analyze(other))) {
+      return other;
+    }
+  }
+  return path;
+}
+
+const tools::Traced* Workspace::baseline(const Analysis& analysis, const tools::CompileSettings& settings,
+                                         const tools::Traced& now) {
+  const auto& project = analysis.project;
+  const auto commit = platform::commit_id(project.root, "HEAD", environment_);
+  if (commit.empty()) return nullptr;
+  auto& known = baselines_[{join_path(project.root, project.entry), settings.choices.environment}];
+  if (known.commit != commit) {
+    tools::Notes ignored;
+    auto files = platform::open_revision(project.root, commit, ignored, environment_);
+    if (!files) return nullptr;
+    tools::Project committed{project.root, project.entry, std::move(*files)};
+    known = {commit, tools::compile_baseline(committed, "HEAD", settings, *now.run, ignored)};
+  }
+  return known.traced.run->sink.has_errors() ? nullptr : &known.traced;
+}
+
+}  // namespace herdc::lsp

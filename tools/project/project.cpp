@@ -1,0 +1,36 @@
+#include "tools/project/project.h"
+
+#include <fmt/format.h>
+
+#include "compiler/support/platform/disk.h"
+
+namespace herdc::tools {
+
+std::string path_in(const Project& project, std::string_view name) {
+  return project.root == "." ? std::string(name) : fmt::format("{}/{}", project.root, name);
+}
+
+Status write_lock_file(const Project& project, const sema::Lock& lock) {
+  return platform::replace_file({project.root, std::string(pipeline::lock_file)}, sema::write_lock(lock));
+}
+
+std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,
+                                                 ProvenanceGraph* origins) {
+  auto run = std::make_unique<CompiledProject>();
+  run->root = path_in(project, "");
+  run->sink.set_today(settings.today);
+  run->sink.hide(hidden_codes(settings.selection));
+  const pipeline::Inputs inputs{*project.files,
+                                pipeline::standard_library(),
+                                project.entry,
+                                settings.choices,
+                                settings.limits,
+                                origins,
+                                enabled_optional_rules(settings.selection)};
+  pipeline::compile_into(run->compilation, inputs, settings.last, run->sink, settings.observe);
+  // Recompile without provenance, so that errors look the same as in other commands.
+  if (origins != nullptr && run->sink.has_errors()) return compile_project(project, settings);
+  return run;
+}
+
+}  // namespace herdc::tools

@@ -1,0 +1,303 @@
+#include "tools/project/staged.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/frontend/load/packages.h"
+#include "tools/project/generate.h"
+
+namespace herdc::tools {
+namespace {
+
+using platform::GitIndex;
+
+/// The differences between a generated directory in the index and its desired contents.
+struct StagedDifferences {
+  std::vector<std::string> missing, changed, wrong_mode, unexpected;
+
+  bool has_same_files() const { return missing.empty() && changed.empty() && unexpected.empty(); }
+};
+
+StagedDifferences compare_with_index(const output::Content& content, const std::string& root,
+                                     const GitIndex& index) {
+  StagedDifferences found;
+  const auto blobs = index.blobs_below(root);
+  for (const auto& [path, file] : content.files) {
+    const auto blob = blobs.find(path);
+    if (blob == blobs.end()) {
+      found.missing.push_back(path);
+    } else if (!index.has_contents(join_path(root, path), blob->second, file.bytes)) {
+      found.changed.push_back(path);
+    } else if (blob->second.executable != file.executable) {
+      found.wrong_mode.push_back(path);
+    }
+  }
+  for (const auto& [path, blob] : blobs) {
+    const bool is_build_output = blob.kind == FileKind::regular && output::is_script_output(path);
+    if (!content.files.contains(path) && !is_build_output) found.unexpected.push_back(path);
+  }
+  return found;
+}
+
+/// Returns the staged manifest of `root`, or an empty one. Reports an error and returns std::nullopt if this
+/// version of herdc cannot use it.
+std::optional<output::Manifest> read_staged_manifest(const std::string& root, GitIndex& index,
+                                                     DiagnosticSink& sink) {
+  constexpr std::uint64_t max_bytes = 256u << 20;
+  const std::string name(output::manifest_name);
+  const auto text = index.files(root, GitIndex::Scope::tracked)->read(name, max_bytes);
+  if (!text) return output::Manifest{};
+  auto manifest = output::parse_manifest(*text, join_path(root, name), sink);
+  const std::string version(pipeline::version());
+  if (manifest && !output::check_not_newer(*manifest, version, join_path(root, name), sink)) {
+    return std::nullopt;
+  }
+  return manifest;
+}
+
+void report_outdated(const StagedDifferences& found, const output::Manifest& manifest,
+                     const std::string& root, const std::string& build_command, const GitIndex& index,
+                     DiagnosticSink& sink) {
+  std::vector<std::string> obsolete, foreign;
+  for (const auto& path : found.unexpected) {
+    (manifest.files.contains(path) ? obsolete : foreign).push_back(path);
+  }
+
+  auto& error = sink.report(catalog::commit_outdated, {}, root, "does not match its source");
+  const auto list = [&](std::string_view label, const std::vector<std::string>& paths) {
+    if (paths.empty()) return;
+    error.with_note({}, fmt::format("{} {}: {}", paths.size(), label, backend::abbreviated_list(paths)));
+  };
+  list("missing", found.missing);
+  list("outdated or edited", found.changed);
+  list("no longer generated", obsolete);
+  list("not in the manifest", foreign);
+
+  error.with_hint(fmt::format("run `{}` and `git add {}`, and stage the source that you built", build_command,
+                              artifact::posix_word(root)));
+  if (!foreign.empty()) error.with_hint("move the files that herdc did not generate out of that directory");
+  const auto is_ignored = [&](const std::string& path) { return index.is_external(join_path(root, path)); };
+  if (const auto ignored = std::ranges::find_if(found.missing, is_ignored); ignored != found.missing.end()) {
+    error.with_hint(fmt::format("git ignores `{}`; remove that pattern, or use `git add --force`",
+                                join_path(root, *ignored)));
+  }
+}
+
+/// Reports what `herdc build` would change in a checkout of the index.
+void check_staged_output(const Project& project, CompiledProject& run, const std::string& directory,
+                         GitIndex& index) {
+  const auto& c = run.compilation;
+  auto build_command = "herdc build " + artifact::posix_word(path_in(project, project.entry));
+  if (directory != path_in(project, "generated")) build_command += " -o " + artifact::posix_word(directory);
+
+  for (const auto& cluster : c.clusters) output::validate(cluster.tree, run.sink);
+  if (run.sink.has_errors()) return;
+  if (const auto lock = path_in(project, pipeline::lock_file); index.is_external(lock)) {
+    run.sink.report(catalog::commit_outdated, {}, lock, "is missing, because git ignores it")
+        .with_hint(fmt::format("run `git add --force {}`", artifact::posix_word(lock)));
+  } else if (!(c.lock == c.lowered.lock)) {
+    run.sink.report(catalog::commit_outdated, {}, lock, describe_stale_lock(c))
+        .with_hint(fmt::format("run `{}` and `git add {}`", build_command, artifact::posix_word(lock)));
+  }
+  for (const auto& cluster : c.clusters) {
+    output::Content content;
+    output::fill(content, cluster.tree, facts_of(project, cluster));
+    const auto root = join_path(directory, cluster.tree.name);
+    const auto found = compare_with_index(content, root, index);
+    if (found.has_same_files()) {
+      report_wrong_modes(found.wrong_mode, root, run.sink);
+    } else if (const auto manifest = read_staged_manifest(root, index, run.sink)) {
+      report_outdated(found, *manifest, root, build_command, index, run.sink);
+    }
+  }
+}
+
+/// A committed project, with the ignored files of the staged one, without which it may not compile. No check
+/// of a plan depends on the contents of its build contexts, so they are not read.
+class BaselineFiles : public FileSystem {
+ public:
+  BaselineFiles(std::unique_ptr<FileSystem> committed, const Project& staged, const GitIndex& index)
+      : committed_(std::move(committed)), staged_(staged), index_(index) {}
+
+  FileStatus status(const std::string& path) const override { return source_of(path).status(path); }
+  Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
+    return source_of(path).read(path, max_bytes);
+  }
+  Result<std::vector<std::string>> list(const std::string& path) const override {
+    auto names = source_of(path).list(path);
+    const auto staged_names = staged_.files->list(path);
+    if (!names || !staged_names) return names;
+    for (const auto& name : *staged_names) {
+      const auto at = std::ranges::lower_bound(*names, name);
+      if ((at == names->end() || *at != name) && is_external(join_path(path, name))) names->insert(at, name);
+    }
+    return names;
+  }
+  Result<std::string> read_link(const std::string& path) const override {
+    return source_of(path).read_link(path);
+  }
+  Result<std::string> summary(const std::string&, std::string_view, const Summarize&) const override {
+    return std::string();
+  }
+  std::string location() const override { return committed_->location(); }
+
+ private:
+  bool is_external(const std::string& path) const {
+    return index_.is_external(join_path(staged_.root, path));
+  }
+
+  const FileSystem& source_of(const std::string& path) const {
+    return committed_->status(path).kind == FileKind::missing && is_external(path) ? *staged_.files
+                                                                                   : *committed_;
+  }
+
+  const std::unique_ptr<FileSystem> committed_;
+  const Project& staged_;
+  const GitIndex& index_;
+};
+
+/// Sets the digest of each context to that of its recorded build. Returns false if there is no such build.
+bool use_recorded_digests(CompiledProject& run) {
+  bool has_builds = false;
+  for (auto& cluster : run.compilation.clusters) {
+    for (auto& [id, context] : cluster.images.contexts) {
+      if (const auto* build = context.any_build(); build != nullptr && !build->context.empty()) {
+        context.checkout_digest = build->context;
+        has_builds = true;
+      }
+    }
+  }
+  return has_builds;
+}
+
+/// Runs the checks of a plan, and reports to the sink of `run`. Returns the compilation of `baseline`, whose
+/// sink has only their findings, or null if it has errors.
+std::unique_ptr<CompiledProject> check_change(const Project& baseline, std::unique_ptr<CompiledProject>& run,
+                                              const std::string& environment, CommitSettings settings,
+                                              Notes& notes) {
+  settings.compile.choices.environment = environment;
+  settings.compile.today.clear();  // a suppression that has expired since then must not disable the checks
+  auto before = compile_baseline(baseline, settings.baseline, settings.compile, *run, notes);
+  if (before.run->sink.has_errors()) {
+    notes.push_back(fmt::format("{} does not compile in {}, so the change is not checked",
+                                path_in(baseline, baseline.entry), settings.baseline));
+    return nullptr;
+  }
+  before.run->sink.take_since(0);
+  const auto directory = std::filesystem::path(settings.output_directory).lexically_proximate(baseline.root);
+  note_outdated_output(baseline, settings.baseline, settings.compile, *before.run, directory.string(), notes);
+  use_recorded_digests(*before.run);
+  Traced after{.origins = {}, .run = std::move(run)};  // only the explanations of a preview need origins
+  for (const auto& cluster : compare(before, after, {})) {
+    if (cluster.removed.empty()) continue;
+    notes.push_back(
+        fmt::format("this commit removes {} from {}. The playbook will remove the containers, and so "
+                    "will `herdc deploy --prune`; the data stays",
+                    join(cluster.removed, ", "), cluster.cluster));
+  }
+  run = std::move(after.run);
+  return std::move(before.run);
+}
+
+/// Returns the staged files named `name` below `directory`, outer ones first. Omits those that are further
+/// inside a package or a generated directory.
+std::vector<std::string> find_staged(std::string_view name, const std::string& directory,
+                                     const GitIndex& index) {
+  const auto blobs = index.blobs_below(directory);
+  const auto prefix = directory == "." ? "" : directory.substr(0, directory.find_last_not_of('/') + 1);
+  std::vector<std::string> found;
+  for (const auto& [path, blob] : blobs) {
+    if (base_name(path) != name) continue;
+    const auto is_foreign = [&](const std::string& above) {
+      return blobs.contains(join_path(above, sema::package_file)) ||
+             blobs.contains(join_path(above, output::manifest_name));
+    };
+    if (std::ranges::none_of(output::directories_above(parent_path(path)), is_foreign)) {
+      found.push_back(join_path(prefix, path));
+    }
+  }
+  std::ranges::stable_sort(found, {}, [](const std::string& path) { return std::ranges::count(path, '/'); });
+  return found;
+}
+
+}  // namespace
+
+Result<StagedProjects> open_staged(const std::string& path, platform::Environment& environment) {
+  const auto root_of = [](const std::string& file) {
+    return parent_path(file).empty() ? "." : parent_path(file);
+  };
+  const bool is_directory = static_cast<bool>(environment.open(path));
+  auto index = GitIndex::open(is_directory ? path : root_of(path), environment);
+  if (!index) return index.failure();
+
+  StagedProjects staged{.index = std::move(*index)};
+  std::vector entries{path};
+  if (is_directory) {
+    entries = find_staged(default_entry, path, *staged.index);
+    for (const auto& manifest : find_staged(output::manifest_name, path, *staged.index)) {
+      staged.generated_directories.push_back(parent_path(manifest));
+    }
+  }
+  for (const auto& entry : entries) {
+    const auto root = root_of(entry);
+    staged.projects.push_back({root, base_name(entry), staged.index->files(root, GitIndex::Scope::inputs)});
+  }
+  return staged;
+}
+
+std::string find_missing_entry(const std::string& generated_directory, GitIndex& index) {
+  const auto output_directory = parent_path(generated_directory);
+  if (base_name(output_directory) != "generated") return "";  // with `--output`, the source can be anywhere
+  DiagnosticSink unread;
+  const auto manifest = read_staged_manifest(generated_directory, index, unread);
+  if (!manifest) return "";
+  const auto project = index.files(output_directory + "/..", GitIndex::Scope::tracked);
+  const auto& entry = manifest->facts.entry;
+  return project->status(entry).kind == FileKind::missing ? join_path(parent_path(output_directory), entry)
+                                                          : "";
+}
+
+Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const CommitSettings& settings,
+                                  Notes& notes, platform::Environment& environment) {
+  auto baseline = open_committed(project, settings.baseline, notes, environment);
+  if (baseline) {
+    baseline->files = std::make_unique<BaselineFiles>(std::move(baseline->files), project, index);
+  } else {
+    notes.push_back(fmt::format("there is no commit `{}` to compare with, so the change is not checked",
+                                settings.baseline));
+  }
+
+  auto check = check_project(project, settings.compile);
+  ProjectCheck earlier;
+  for (std::size_t i = 0; i < check.runs.size(); ++i) {
+    auto& run = check.runs[i];
+    if (run->sink.has_errors()) continue;
+    check_staged_output(project, *run, settings.output_directory, index);
+    if (!baseline) {  // otherwise this is among the checks of the change
+      if (const auto checked = check_builds(project, *run); !checked) return checked.failure();
+      continue;
+    }
+    // The digest of a context only tells whether a recorded build is outdated.
+    if (use_recorded_digests(*run)) {
+      if (const auto hashed = hash_contexts(project, *run, false); !hashed) return hashed.failure();
+    }
+    if (auto before = check_change(*baseline, run, check.environments[i], settings, notes)) {
+      earlier.runs.push_back(std::move(before));
+      earlier.environments.push_back(check.environments[i]);
+    }
+  }
+
+  merge_findings(check);
+  merge_findings(earlier);
+  for (auto& found : earlier.found) {
+    found.diagnostic.with_note({}, "this location is in " + settings.baseline);
+    check.found.push_back(std::move(found));
+  }
+  check.baselines = std::move(earlier.runs);
+  return check;
+}
+
+}  // namespace herdc::tools
