@@ -17,7 +17,7 @@ const Declaration& declaration_of_alerts(const Model& model, ServiceView evaluat
 }  // namespace
 
 std::vector<DeclId> validate_alerts(const Model& model, DiagnosticSink& sink) {
-  const auto first = topology::evaluator_of(model);
+  const auto first = model::evaluator_of(model);
   std::vector<DeclId> invalid;
   for (const auto service : all<ServiceView>(model)) {
     if (!service.alerts() || &*service == &*first) continue;
@@ -33,7 +33,7 @@ std::vector<DeclId> validate_alerts(const Model& model, DiagnosticSink& sink) {
 }
 
 void check_unreported_failures(const Model& model, DiagnosticSink& sink) {
-  const auto evaluator = topology::evaluator_of(model);
+  const auto evaluator = model::evaluator_of(model);
   const auto alerts = evaluator.alerts();
   if (!alerts || alerts.has_heartbeat().is_true()) return;
   const auto losses = find_losses(model, 1);

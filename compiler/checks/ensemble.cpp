@@ -293,8 +293,8 @@ class MemberListCheck {
 
 /// Returns the number on which the members listen for the peer port `name`.
 std::int64_t peer_port_number(const EnsembleService& found, const std::string& name, std::int64_t fallback) {
-  if (const auto variable = found.variable(topology::port_variable(name))) {
-    return topology::integer_on(*variable, found.hosts.front()).value_or(fallback);
+  if (const auto variable = found.variable(model::port_variable(name))) {
+    return model::integer_on(*variable, found.hosts.front()).value_or(fallback);
   }
   return found.service.ports()[name].listen().value_or(fallback);
 }

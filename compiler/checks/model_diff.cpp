@@ -6,7 +6,7 @@
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
 
-namespace herdc::topology {
+namespace herdc::checks {
 namespace {
 
 using HostNames = std::vector<std::string>;
@@ -69,7 +69,7 @@ HostRenames renamed_hosts(const model::Model& before, const model::Model& after)
 
 bool MembershipChange::loses_quorum() const {
   const bool moves_single_member = kept.empty() && removed.size() < 2;
-  return !moves_single_member && !added.empty() && kept.size() < quorum_of(new_size());
+  return !moves_single_member && !added.empty() && kept.size() < topology::quorum_of(new_size());
 }
 
 std::size_t MembershipChange::count_renamed(const HostRenames& renames) const {
@@ -112,4 +112,4 @@ std::vector<KeptHost> kept_hosts(const model::Model& before, const model::Model&
   return kept;
 }
 
-}  // namespace herdc::topology
+}  // namespace herdc::checks

@@ -9,7 +9,7 @@
 
 /// Comparisons between two revisions of a model, for `herdc plan`. Each revision has its own ids, so
 /// declarations and hosts are matched by name.
-namespace herdc::topology {
+namespace herdc::checks {
 
 /// Returns the declaration in use that has this kind and emitted name, or null if there is none.
 const model::Declaration* find_by_name(const model::Model& model, schema::BlockType kind,
@@ -58,4 +58,4 @@ struct KeptHost {
 std::vector<KeptHost> kept_hosts(const model::Model& before, const model::Model& after,
                                  const std::string& service);
 
-}  // namespace herdc::topology
+}  // namespace herdc::checks

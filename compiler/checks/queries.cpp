@@ -56,7 +56,7 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
 }
 
 AnyView env_var(Workload workload, std::string_view name) {
-  return AnyView(topology::env_value(*workload, name));
+  return AnyView(model::env_value(*workload, name));
 }
 
 Declaration with_image_defaults(const Model& model, Workload workload) {

@@ -38,7 +38,7 @@ struct ProcessString {
 /// A string that differs per host is listed for every host, or only for `host` if that is valid.
 std::vector<ProcessString> process_strings(Workload workload, HostId host = {});
 
-/// Returns the environment variable `name` of `workload`. See `topology::env_value`.
+/// Returns the environment variable `name` of `workload`. See `model::env_value`.
 AnyView env_var(Workload workload, std::string_view name);
 
 /// Returns a copy of `workload` whose `env` and `args` include the defaults of its images. Library images are

@@ -77,7 +77,7 @@ void check_previous_action(const Model& model, VolumeView volume, const model::R
 
 void check_relocations(const Model& model, DiagnosticSink& sink) {
   for (const auto& relocation : model::relocations_of(model)) {
-    const VolumeView volume(*topology::find_by_name(model, schema::BlockType::volume, relocation.volume));
+    const VolumeView volume(*find_by_name(model, schema::BlockType::volume, relocation.volume));
     check_previous_locations(volume, sink);
     check_previous_action(model, volume, relocation, sink);
   }

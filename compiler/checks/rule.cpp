@@ -5,7 +5,7 @@
 
 #include "compiler/support/base/parallel.h"
 
-namespace herdc::topology {
+namespace herdc::checks {
 namespace {
 
 bool is_superseded(const Rule& rule, const diagnostics::Diagnostic& finding, DiagnosticSink& sink) {
@@ -43,4 +43,4 @@ void run_rules(std::span<const Rule> rules, const model::Model& model, Diagnosti
   }
 }
 
-}  // namespace herdc::topology
+}  // namespace herdc::checks

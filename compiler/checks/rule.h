@@ -7,7 +7,7 @@
 #include "compiler/model/model.h"
 #include "compiler/support/diagnostics/sink.h"
 
-namespace herdc::topology {
+namespace herdc::checks {
 
 /// A named check of a model that has no errors. The general rules are listed in checks/rules.cpp; a backend
 /// lists its own in `Backend::rules`.
@@ -25,4 +25,4 @@ struct Rule {
 /// Runs `rules` on `model` and adds their findings to `sink`. The result does not depend on their order.
 void run_rules(std::span<const Rule> rules, const model::Model& model, DiagnosticSink& sink);
 
-}  // namespace herdc::topology
+}  // namespace herdc::checks

@@ -4,8 +4,8 @@
 
 namespace herdc::checks {
 
-std::span<const topology::Rule> rules() {
-  static constexpr topology::Rule table[] = {
+std::span<const Rule> rules() {
+  static constexpr Rule table[] = {
       // Container
       {"restart-policy", check_restart_policy},
       {"unread-env", check_unread_env},

@@ -8,8 +8,8 @@
 /// production. docs/diagnostics/ explains each code.
 namespace herdc::checks {
 
-/// Returns the table of general rules. Run it with `topology::run_rules`.
-std::span<const topology::Rule> rules();
+/// Returns the table of general rules. Run it with `run_rules`.
+std::span<const Rule> rules();
 
 /// The signature of the functions below, each of which implements one entry of the table.
 using RuleFunction = void(const model::Model& model, DiagnosticSink& sink);

@@ -331,7 +331,7 @@ class SecretSearch {
 
 /// With host networking, every port of the process is exposed and can conflict with other services.
 void check_host_networking(const Model& model, DiagnosticSink& sink) {
-  const auto alerts = topology::evaluator_of(model).alerts();
+  const auto alerts = model::evaluator_of(model).alerts();
   const auto check = [&](auto container) {
     const auto network = host_network(*container, container.network());
     if (!network || !container.image()) return;

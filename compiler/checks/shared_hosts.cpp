@@ -34,7 +34,7 @@ constexpr std::int64_t default_ssh_port = 22;
 
 /// Returns the jump host of a host without its user, or "".
 std::string jump_host_of(const Model& model, HostId id) {
-  const auto jump_host = topology::ssh_target(model, id).jump_host;
+  const auto jump_host = model::ssh_target(model, id).jump_host;
   return jump_host.substr(jump_host.find('@') + 1);
 }
 
@@ -45,7 +45,7 @@ Locator address_locator(const Model& model, HostId id, const std::string& addres
 }
 
 std::set<Locator> locators_of(const Model& model, HostId id) {
-  const auto ssh = topology::ssh_target(model, id);
+  const auto ssh = model::ssh_target(model, id);
   std::set<Locator> locators;
   if (!ssh.is_local) locators.emplace(jump_host_of(model, id), ssh.host, ssh.port.value_or(default_ssh_port));
   if (const auto& address = model.hosts[id].address; !address.empty()) {

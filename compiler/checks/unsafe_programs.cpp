@@ -31,7 +31,7 @@ bool excludes_agents(const Model& model, ServiceView service, model::SlavesView 
 
 /// Returns the variable `name` of a container on each host, with the defaults of its images.
 std::vector<AnyView> values_of(const Model& model, Workload workload, const std::string& name) {
-  const AnyView value(topology::effective_env_value(model, *workload, name));
+  const AnyView value(model::effective_env_value(model, *workload, name));
   if (!value.varies()) return {value};
   const auto variants = value.variants();
   return {variants.begin(), variants.end()};

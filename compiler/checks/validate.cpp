@@ -515,8 +515,8 @@ void check_secret_file(model::SecretView secret, DiagnosticSink& sink) {
 }
 
 void validate_logins(const Model& model, DiagnosticSink& sink) {
-  for (const auto& [registry, login] : topology::all_logins(model)) {
-    auto host = topology::registry_host(registry);
+  for (const auto& [registry, login] : model::all_logins(model)) {
+    auto host = model::registry_host(registry);
     if (host.ends_with(".docker.io") || host.ends_with("hub.docker.com")) host = "docker.io";
     if (host != registry) {
       sink.report(catalog::out_of_range, login.key_span(), "login",
@@ -528,7 +528,7 @@ void validate_logins(const Model& model, DiagnosticSink& sink) {
       sink.report(catalog::out_of_range, login.username().span(), "username", "a name without `:`",
                   fmt::format("\"{}\"", printable(name)));
     }
-    if (const auto secret = topology::password_of(model, login);
+    if (const auto secret = model::password_of(model, login);
         secret.file() || secret.marathon() || model::is_generated(secret)) {
       sink.report(catalog::out_of_range, login.password().span(), "password",
                   "a secret without `generate`, `file` or `marathon`", fmt::format("`{}`", secret->path))

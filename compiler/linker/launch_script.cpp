@@ -197,7 +197,7 @@ void add_api_password(LaunchScript& script, Row& row, const model::Model& model,
 
 void add_mesos_login(LaunchScript& script, Row& row, const model::Model& model, model::DeclId marathon) {
   const auto variable = [&](const char* name) {
-    return model::AnyView(topology::env_value(model[marathon], name));
+    return model::AnyView(model::env_value(model[marathon], name));
   };
   const auto principal = variable("MARATHON_MESOS_AUTHENTICATION_PRINCIPAL").as_string();
   const auto secret = model::as<model::SecretView>(

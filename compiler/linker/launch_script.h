@@ -29,7 +29,7 @@ struct LaunchScript {
   std::vector<Row> schedulers = {};              ///< "NAME WORD..."
   std::vector<Row> workloads = {};               ///< "NAME SCHEDULER app|job WORD...", in launch order
   std::map<std::string, Row> secret_files = {};  ///< the path of each secret that has a `file`, by name
-  topology::Logins logins = {};                  ///< those that the script passes to the scheduler
+  model::Logins logins = {};                     ///< those that the script passes to the scheduler
 };
 
 /// Returns the name by which the shell function `credential` finds `secret`.

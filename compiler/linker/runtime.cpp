@@ -212,11 +212,11 @@ std::string literals(const std::vector<std::string>& words) {
   return "(" + join(quoted, " ") + ")";
 }
 
-artifact::Lines login_table(const model::Model& model, const topology::Logins& logins) {
+artifact::Lines login_table(const model::Model& model, const model::Logins& logins) {
   artifact::Lines lines(model[model.cluster].span);
   lines.add("").add("logins=( # registry, user name, and the secret with the password");
   for (const auto& [registry, login] : logins) {
-    const auto secret = topology::password_of(model, login);
+    const auto secret = model::password_of(model, login);
     lines.add(fmt::format("  {} {} {}", literal(registry), literal(*login.username()), literal(secret->name)),
               {login.key_span(), login.username().span(), login.password().span()});
   }

@@ -35,6 +35,6 @@ std::string literal(std::string_view text);
 std::string literals(const std::vector<std::string>& words);
 
 /// Returns the array `logins` for common/logins.sh, with the names of the secrets but not the passwords.
-artifact::Lines login_table(const model::Model& model, const topology::Logins& logins);
+artifact::Lines login_table(const model::Model& model, const model::Logins& logins);
 
 }  // namespace herdc::runtime

@@ -2,14 +2,14 @@
 
 #include "compiler/model/views.h"
 
-namespace herdc::topology {
+namespace herdc::model {
 
 /// Returns the service that has `alerts`; absent if there is none. A second one is an error.
-inline model::ServiceView evaluator_of(const model::Model& model) {
-  for (const auto service : model::all<model::ServiceView>(model)) {
+inline ServiceView evaluator_of(const Model& model) {
+  for (const auto service : all<ServiceView>(model)) {
     if (service.alerts()) return service;
   }
   return {};
 }
 
-}  // namespace herdc::topology
+}  // namespace herdc::model

@@ -6,7 +6,7 @@
 
 #include "compiler/model/model.h"
 
-namespace herdc::topology {
+namespace herdc::model {
 
 /// How to connect to a host. An empty or absent setting is left to the user's SSH configuration.
 struct SshTarget {
@@ -17,6 +17,6 @@ struct SshTarget {
 
 /// Returns the `ssh` settings of the group that declares `host`. The target is `ssh.host`, or else the host's
 /// public address unless there is a jump host, or else its address, or else its name.
-SshTarget ssh_target(const model::Model& model, model::HostId host);
+SshTarget ssh_target(const Model& model, HostId host);
 
-}  // namespace herdc::topology
+}  // namespace herdc::model

@@ -67,8 +67,8 @@ void drop_unselected(const std::set<int>& selected, DiagnosticSink& sink) {
 /// Runs the rules of all platforms on a valid model.
 void apply_rules(const model::Model& model, DiagnosticSink& sink) {
   with_instance_notes(model, sink, [&] {
-    topology::run_rules(checks::rules(), model, sink);
-    for (const auto& target : backend::all()) topology::run_rules(target.rules, model, sink);
+    checks::run_rules(checks::rules(), model, sink);
+    for (const auto& target : backend::all()) checks::run_rules(target.rules, model, sink);
   });
   // Never emit a model that has a gap for which no error was reported.
   if (const auto span = sink.unexplained()) {

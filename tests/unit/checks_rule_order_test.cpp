@@ -12,8 +12,8 @@
 namespace herdc::pipeline {
 namespace {
 
-std::vector<topology::Rule> every_rule() {
-  std::vector<topology::Rule> rules(checks::rules().begin(), checks::rules().end());
+std::vector<checks::Rule> every_rule() {
+  std::vector<checks::Rule> rules(checks::rules().begin(), checks::rules().end());
   for (const auto& target : backend::all()) {
     rules.insert(rules.end(), target.rules.begin(), target.rules.end());
   }
@@ -21,9 +21,9 @@ std::vector<topology::Rule> every_rule() {
 }
 
 /// Runs `rules`, including the optional ones, on every cluster and renders their findings.
-std::string findings_of(const std::vector<topology::Rule>& rules, const Compilation& compilation) {
+std::string findings_of(const std::vector<checks::Rule>& rules, const Compilation& compilation) {
   DiagnosticSink sink;
-  for (const auto& cluster : compilation.clusters) topology::run_rules(rules, cluster.model, sink);
+  for (const auto& cluster : compilation.clusters) checks::run_rules(rules, cluster.model, sink);
   return diagnostics::render_text(sink.sorted(), compilation.sources, {});
 }
 

@@ -21,8 +21,8 @@ std::string_view without_newlines(std::string_view password) {
 }  // namespace
 
 void RegistryLogins::add(const model::Model& model) {
-  for (const auto& [registry, login] : topology::all_logins(model)) {
-    const auto secret = topology::password_of(model, login);
+  for (const auto& [registry, login] : model::all_logins(model)) {
+    const auto secret = model::password_of(model, login);
     if (auto source = backend::source_of(secret)) {
       logins_.try_emplace(registry, Login{*login.username(), secret->name, std::move(*source)});
     }
@@ -35,7 +35,7 @@ std::string RegistryLogins::auth_file(const std::string& registry) {
 }
 
 std::vector<std::string> RegistryLogins::skopeo_options(std::string_view reference) {
-  const auto found = logins_.find(topology::registry_host(reference));
+  const auto found = logins_.find(model::registry_host(reference));
   if (found == logins_.end()) return {};
   auto& [registry, login] = *found;
   if (login.options) return *login.options;

@@ -40,7 +40,7 @@ void check_ledgers(const PlanContext& context) {
 
 /// Reports health checks that still probe a port on which the service listened only in the old revision.
 void check_health_ports(const PlanContext& context, ServiceView service) {
-  const auto* old = topology::find_by_name(context.before.model, schema::BlockType::service, service->name);
+  const auto* old = checks::find_by_name(context.before.model, schema::BlockType::service, service->name);
   if (old == nullptr) return;
   const auto listens = [](const model::Declaration& declaration, std::int64_t port) {
     return model::find_port_by_number(declaration, schema::field::port::listen, port) != nullptr;

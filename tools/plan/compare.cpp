@@ -99,8 +99,8 @@ Phrases describe_new_declaration(const Revision& before, const Revision& after,
     return {};
   }
   const auto type = planned.kind->declared_by.front();
-  const auto* declaration = topology::find_by_name(after.model, type, planned.name);
-  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr) {
+  const auto* declaration = checks::find_by_name(after.model, type, planned.name);
+  if (declaration == nullptr || checks::find_by_name(before.model, type, planned.name) != nullptr) {
     return {};
   }
   if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
@@ -428,7 +428,7 @@ std::map<std::string, std::string> groups_of_hosts(const Revision& first, const 
 }
 
 /// Returns a note for both names of each host that appears to be renamed within its group (see HERD7039).
-std::map<std::string, std::string> address_notes(const topology::HostRenames& renamed,
+std::map<std::string, std::string> address_notes(const checks::HostRenames& renamed,
                                                  const std::map<std::string, std::string>& groups) {
   std::map<std::string, std::string> notes;
   for (const auto& [old, now] : renamed) {

@@ -17,13 +17,13 @@
 namespace herdc::diff {
 namespace {
 
+using checks::MembershipChange;
 using ledger::Conflict;
-using topology::MembershipChange;
 
 /// The checks for an ensemble whose members change.
 class MembersCheck {
  public:
-  MembersCheck(const Conflict& conflict, const topology::HostRenames& renames, DiagnosticSink& sink)
+  MembersCheck(const Conflict& conflict, const checks::HostRenames& renames, DiagnosticSink& sink)
       : conflict_(conflict), renames_(renames), sink_(sink), name_(conflict.expected.workload) {}
 
   void run(const topology::Ensemble& ensemble) const {
@@ -34,9 +34,9 @@ class MembersCheck {
   }
 
  private:
-  MembershipChange members(const topology::HostRenames& renames = {}) const {
-    return topology::membership_change(split(conflict_.lost.value, ","), split(conflict_.actual->value, ","),
-                                       renames);
+  MembershipChange members(const checks::HostRenames& renames = {}) const {
+    return checks::membership_change(split(conflict_.lost.value, ","), split(conflict_.actual->value, ","),
+                                     renames);
   }
 
   void advise_against_rename(diagnostics::Diagnostic& error) const {
@@ -94,7 +94,7 @@ class MembersCheck {
   }
 
   const Conflict& conflict_;
-  const topology::HostRenames& renames_;
+  const checks::HostRenames& renames_;
   DiagnosticSink& sink_;
   const std::string& name_;
 };
@@ -161,7 +161,7 @@ class FixedValueCheck {
 
   /// Returns how to make a change of the variable `name` take effect.
   std::string init_change_hint(const model::Declaration& workload, const std::string& name) const {
-    if (topology::env_value(workload, name) == nullptr) {
+    if (model::env_value(workload, name) == nullptr) {
       return "the image sets it, as after a change of `debian_tag`; undo that, or move the data to a new "
              "volume";
     }

@@ -146,7 +146,7 @@ class DataReport {
       if (is_pending && entry.subject == model::to_text(action)) relocation.from.insert(entry.location());
     }
 
-    const auto* volume = topology::find_by_name(model_, schema::BlockType::volume, relocation.volume);
+    const auto* volume = checks::find_by_name(model_, schema::BlockType::volume, relocation.volume);
     if (volume == nullptr) return fmt::format("add `{}` to any volume", relocation.text());
     const auto* instead = has_block ? ", instead of its present `previous`" : "";
     if (const auto* instance = declaring_instance(model_, *volume)) {
@@ -358,7 +358,7 @@ class DataReport {
 const model::Declaration& declaration_of(const model::Model& model, const std::string& workload) {
   using enum schema::BlockType;
   for (const auto kind : {service, app, job}) {
-    if (const auto* found = topology::find_by_name(model, kind, workload)) return *found;
+    if (const auto* found = checks::find_by_name(model, kind, workload)) return *found;
   }
   HERDC_UNREACHABLE("each workload of a ledger must be declared");
 }

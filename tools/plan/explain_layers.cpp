@@ -125,8 +125,8 @@ std::vector<Explainer::Reason> Explainer::explain_by_layers(const ResourceChange
       if (after_.model[block].name == planned.name) type = after_.model[block].kind;
     }
   }
-  const auto* before = topology::find_by_name(before_.model, type, planned.name);
-  const auto* after = topology::find_by_name(after_.model, type, planned.name);
+  const auto* before = checks::find_by_name(before_.model, type, planned.name);
+  const auto* after = checks::find_by_name(after_.model, type, planned.name);
   if (before == nullptr || after == nullptr) return {};
   const DeclarationVersion old{before_, *before}, now{after_, *after};
   const auto fields = (&at.revision == &after_ ? now : old).fields_at(at.span);

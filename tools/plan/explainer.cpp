@@ -19,17 +19,17 @@ namespace {
 const model::Declaration* host_list_owner(const model::Model& model, const backend::Resource& resource) {
   using schema::BlockType;
   if (backend::kind_of(resource).represents(BlockType::service)) {
-    return topology::find_by_name(model, BlockType::service, resource.name);
+    return checks::find_by_name(model, BlockType::service, resource.name);
   }
-  const auto* group = topology::find_by_name(model, BlockType::machines, resource.name);
-  return group != nullptr ? group : topology::find_by_name(model, BlockType::slaves, resource.name);
+  const auto* group = checks::find_by_name(model, BlockType::machines, resource.name);
+  return group != nullptr ? group : checks::find_by_name(model, BlockType::slaves, resource.name);
 }
 
 /// Returns the service or app that a resource represents, or null for other resources.
 const model::Declaration* workload_of(const model::Model& model, const backend::Resource& resource) {
   for (const auto type : model::Workload::kinds) {
     if (backend::kind_of(resource).represents(type)) {
-      return topology::find_by_name(model, type, resource.name);
+      return checks::find_by_name(model, type, resource.name);
     }
   }
   return nullptr;
@@ -254,7 +254,7 @@ std::string Explainer::explain_presence(const backend::Resource& resource, bool 
 
 bool Explainer::is_service_rename(const std::string& old, const std::string& now) const {
   const auto has = [](const Revision& revision, const std::string& name) {
-    return topology::find_by_name(revision.model, schema::BlockType::service, name) != nullptr;
+    return checks::find_by_name(revision.model, schema::BlockType::service, name) != nullptr;
   };
   return has(before_, old) && !has(after_, old) && has(after_, now) && !has(before_, now);
 }

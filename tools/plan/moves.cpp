@@ -61,8 +61,8 @@ class MoveFinder {
 
   /// Records the move of an app or a job, and returns false if it only stays on the same schedulers.
   bool add(const Key& key) {
-    const auto& old = *topology::find_by_name(before_.model, key.first, key.second);
-    const auto& now = *topology::find_by_name(after_.model, key.first, key.second);
+    const auto& old = *checks::find_by_name(before_.model, key.first, key.second);
+    const auto& now = *checks::find_by_name(after_.model, key.first, key.second);
     const auto app = model::as<model::AppView>(now);
     const auto added = without(new_.schedulers[key], old_.schedulers[key]);
     Move move{app ? "app" : "job", without(old_.schedulers[key], new_.schedulers[key]),
@@ -92,8 +92,8 @@ class MoveFinder {
  private:
   /// Returns whether a `kubernetes` block is only renamed.
   bool is_same_namespace(const std::string& from, const std::string& to) const {
-    const auto* old = topology::find_by_name(before_.model, BlockType::kubernetes, from);
-    const auto* now = topology::find_by_name(after_.model, BlockType::kubernetes, to);
+    const auto* old = checks::find_by_name(before_.model, BlockType::kubernetes, from);
+    const auto* now = checks::find_by_name(after_.model, BlockType::kubernetes, to);
     if (old == nullptr || now == nullptr) return false;
     const model::KubernetesView left(*old), right(*now);
     return *left.context() == *right.context() && *left.namespace_() == *right.namespace_();
@@ -150,7 +150,7 @@ std::vector<Move> extract_moves(const Revision& before, const Revision& after,
   for (const auto& planned : resource_changes) {
     if (const auto key = workload_of(planned);
         key && planned.action == Action::remove && !moved.contains(*key) &&
-        topology::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key)) {
+        checks::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key)) {
       moved.insert(*key);
     }
   }

@@ -61,7 +61,7 @@ void find_transfers(const backend::PlanContext& context, Descriptions& found) {
     if (is_job(context.old_ledger, given) || is_job(context.new_ledger, taken)) continue;
     const bool leaves_host = !ledger::runs_on(context.new_ledger, given->workload, given->host);
     if (!taken->is_data() && leaves_host && !had_route(context, given->workload)) continue;
-    const auto* volume = topology::find_by_name(context.after.model, schema::BlockType::volume, taken->name);
+    const auto* volume = checks::find_by_name(context.after.model, schema::BlockType::volume, taken->name);
     if (volume != nullptr && model::VolumeView(*volume).shared().is_true()) continue;
     const auto subject = taken->is_data() ? "volume " + taken->name : "port " + taken->subject;
     found.insert(fmt::format("{} passes from {} to {}", subject, given->workload, taken->workload));

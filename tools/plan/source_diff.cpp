@@ -123,7 +123,7 @@ bool has_base(const model::Model& model, model::BaseView wanted) {
 
 /// Returns the contents of a file in the build context of the image `name`, or "" if there is no such file.
 std::string_view context_file(const Revision& revision, const std::string& name, const std::string& path) {
-  const auto* image = topology::find_by_name(revision.model, schema::BlockType::image, name);
+  const auto* image = checks::find_by_name(revision.model, schema::BlockType::image, name);
   if (image == nullptr || !revision.images.contexts.contains(revision.model.id_of(*image))) return {};
   const auto& files = revision.images.contexts.at(revision.model.id_of(*image)).files;
   const auto file = std::ranges::find(files, path, &artifact::Artifact::path);

@@ -247,7 +247,7 @@ class SettingsReader {
   }
 
   std::string describe(model::HostId id) const {
-    const auto ssh = topology::ssh_target(model_, id);
+    const auto ssh = model::ssh_target(model_, id);
     const auto& address = model_.hosts[id].address;
     auto text =
         ssh.is_local ? "the deploying machine" : "ssh " + (ssh.user.empty() ? "" : ssh.user + "@") + ssh.host;

@@ -52,7 +52,7 @@ std::string socket_parent() {
 
 /// Returns an ssh command without its remote part. ssh uses the first value of each option, so the user can
 /// override all but `forced`.
-Words ssh_words(const topology::SshTarget& target, const SshSettings& settings, const Words& forced) {
+Words ssh_words(const model::SshTarget& target, const SshSettings& settings, const Words& forced) {
   Words words = {"ssh", "-T"};
   words.insert(words.end(), forced.begin(), forced.end());
   words.insert(words.end(), settings.options.begin(), settings.options.end());
@@ -359,7 +359,7 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
 }
 
 // ssh-keyscan knows neither jump hosts nor the user's configuration. ssh records the key before it logs in.
-Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSettings& settings) {
+Result<HostKey> fetch_host_key(const model::SshTarget& target, const SshSettings& settings) {
   const platform::TemporaryDirectory directory(socket_parent());
   const auto path = directory.path() + "/known_hosts";
   auto words = ssh_words(target, settings,
@@ -381,7 +381,7 @@ std::string default_host_key_name(SshConfig config) {
                                 : fmt::format("[{}]:{}", config["hostname"], config["port"]);
 }
 
-SshConfig effective_ssh_config(const topology::SshTarget& target, const SshSettings& settings) {
+SshConfig effective_ssh_config(const model::SshTarget& target, const SshSettings& settings) {
   SshConfig config;
   for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n")) {
     config[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);
@@ -390,7 +390,7 @@ SshConfig effective_ssh_config(const topology::SshTarget& target, const SshSetti
   return config;
 }
 
-Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
+Status trust_host_key(const model::SshTarget& target, const SshSettings& settings, const HostKey& key) {
   auto config = effective_ssh_config(target, settings);
   const auto paths = split(config["userknownhostsfile"], " ");
   std::error_code ignored;

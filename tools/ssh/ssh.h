@@ -77,7 +77,7 @@ class SshTransport : public Transport {
 using SshConfig = std::map<std::string, std::string>;
 
 /// Returns the settings with which ssh would connect. `hostkeyalias` is the name in known_hosts.
-SshConfig effective_ssh_config(const topology::SshTarget& target, const SshSettings& settings);
+SshConfig effective_ssh_config(const model::SshTarget& target, const SshSettings& settings);
 /// Returns the name that a host has in known_hosts unless it has an alias.
 std::string default_host_key_name(SshConfig config);
 
@@ -89,9 +89,9 @@ struct HostKey {
 };
 
 /// Fetches the key of a host, without logging in and without changing known_hosts.
-Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSettings& settings);
+Result<HostKey> fetch_host_key(const model::SshTarget& target, const SshSettings& settings);
 
 /// Replaces the entries of a host in the user's known_hosts with `key`.
-Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key);
+Status trust_host_key(const model::SshTarget& target, const SshSettings& settings, const HostKey& key);
 
 }  // namespace herdc::remote

@@ -9,8 +9,8 @@ namespace herdc::remote {
 namespace {
 
 /// Parses one hop of `ProxyJump` as `ssh -G` prints it: "[USER@]HOST[:PORT]". An address is in brackets.
-topology::SshTarget parse_hop(std::string hop) {
-  topology::SshTarget target;
+model::SshTarget parse_hop(std::string hop) {
+  model::SshTarget target;
   std::erase_if(hop, [](char c) { return c == '[' || c == ']'; });
   if (const auto at = hop.rfind('@'); at != hop.npos) {
     target.user = hop.substr(0, at);
@@ -28,7 +28,7 @@ class SshExporter {
  public:
   explicit SshExporter(const SshSettings& settings) : settings_(settings) {}
 
-  void add(const topology::SshTarget& target) {
+  void add(const model::SshTarget& target) {
     auto config = effective_ssh_config(target, settings_);
     if (!seen_.insert(target.host + " " + config["hostkeyalias"]).second) return;
 
@@ -70,7 +70,7 @@ class SshExporter {
 
 }  // namespace
 
-SshExport export_ssh_settings(const std::vector<topology::SshTarget>& targets, const SshSettings& settings) {
+SshExport export_ssh_settings(const std::vector<model::SshTarget>& targets, const SshSettings& settings) {
   SshExporter exporter(settings);
   for (const auto& target : targets) exporter.add(target);
   return std::move(exporter.result);

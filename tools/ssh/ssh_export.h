@@ -12,6 +12,6 @@ struct SshExport {
 };
 
 /// Reads the user's configuration and known_hosts files. Contacts no host, so it trusts no new key.
-SshExport export_ssh_settings(const std::vector<topology::SshTarget>& targets, const SshSettings& settings);
+SshExport export_ssh_settings(const std::vector<model::SshTarget>& targets, const SshSettings& settings);
 
 }  // namespace herdc::remote

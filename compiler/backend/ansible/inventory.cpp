@@ -33,8 +33,8 @@ Document& add_inventory_host(const backend::Input& input, Document& hosts, const
 }
 
 /// Adds the settings that the hosts of a group share. `target` is that of one of them.
-void add_route(const backend::Input& input, const model::Declaration& group,
-               const topology::SshTarget& target, model::SshView source, Document& variables) {
+void add_route(const backend::Input& input, const model::Declaration& group, const model::SshTarget& target,
+               model::SshView source, Document& variables) {
   if (!target.user.empty()) {
     variables.put("ansible_user", Document::string(target.user, source.user().span()));
   }
@@ -55,7 +55,7 @@ void add_machine(const backend::Input& input, model::HostId id, Document& groups
   const auto& declaration = input.model[host.machines];
   const auto pool = model::as<model::SlavesView>(declaration);
   const auto ssh = pool ? pool.ssh() : model::MachinesView(declaration).ssh();
-  const auto target = topology::ssh_target(input.model, id);
+  const auto target = model::ssh_target(input.model, id);
 
   auto& group =
       groups.object_at(host.is_retired ? retired_group : group_name(declaration.name), declaration.span);

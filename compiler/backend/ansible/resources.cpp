@@ -194,7 +194,7 @@ Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel
 
 /// Names the services that a new host needs in order to be monitored.
 Document describe_alerts(const model::Model& model, const Deployment::Alerts& alerts) {
-  const auto evaluator = topology::evaluator_of(model);
+  const auto evaluator = model::evaluator_of(model);
   const auto exporter = evaluator.alerts().exporter();
   auto root = Document::object(evaluator.alerts().span());
   root.on_one_line = true;

@@ -24,7 +24,7 @@ struct PrivateEntry {
   Span span;                       ///< of `text`, or else of the reference to the secret
 };
 
-/// Returns the entries for the pool's `env` and for its `topology::secret_deliveries`. Reports secrets that
+/// Returns the entries for the pool's `env` and for its `model::secret_deliveries`. Reports secrets that
 /// only Marathon has, names that a shell cannot set, and values with a NUL byte.
 inline std::vector<PrivateEntry> private_entries(const model::Model& model, model::DeclId id,
                                                  DiagnosticSink& sink) {
@@ -53,7 +53,7 @@ inline std::vector<PrivateEntry> private_entries(const model::Model& model, mode
       entries.push_back({"", name, "", text, {}, value.span()});
     }
   }
-  for (const auto& delivery : topology::secret_deliveries(model)) {
+  for (const auto& delivery : model::secret_deliveries(model)) {
     if (delivery.pool != id) continue;
     std::vector<std::string> hosts;
     for (const auto host : delivery.hosts) hosts.push_back(model.hosts[host].name);

@@ -13,7 +13,7 @@ AppConfig app_config(const model::Model& model, model::AppView app, DiagnosticSi
 }
 
 std::string path_on_agent(model::AppView app, const AppConfig& config, const image::ConfigEntry& file) {
-  return fmt::format("{}/config/{}{}", topology::secret_directory(app), config.digest, file.target);
+  return fmt::format("{}/config/{}{}", model::secret_directory(app), config.digest, file.target);
 }
 
 }  // namespace herdc::backend

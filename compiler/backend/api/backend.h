@@ -54,7 +54,7 @@ struct Backend {
   /// The prefix of a generated line that holds a checksum of its file. Plans omit such lines from diffs.
   std::string_view checksum_line = {};
   /// The rules that apply only to this platform. They run after the general rules.
-  std::span<const topology::Rule> rules = {};
+  std::span<const checks::Rule> rules = {};
   /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
   /// `provenance` is null unless it is recorded.
   void (*expand)(model::Model& model, const Engines& engines, ProvenanceGraph* provenance) = nullptr;

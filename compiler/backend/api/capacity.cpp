@@ -10,12 +10,15 @@
 #include "compiler/model/units.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::topology {
+namespace herdc::backend {
 namespace {
 
 using model::AppView;
 using model::Model;
 using model::SlavesView;
+using topology::Agent;
+using topology::Constraint;
+using topology::Placement;
 
 /// The maximum number of tasks of an app, and the reason for that limit.
 struct TaskLimit {
@@ -45,7 +48,7 @@ class TaskPlacement {
       : model_(model), capacity_(capacity), sink_(sink), placement_(model, std::move(agents)) {}
 
   void check(AppView app) {
-    const auto constraints = constraints_of(app);
+    const auto constraints = topology::constraints_of(app);
     const auto& matching = placement_.match(constraints);
     if (matching.agents.empty()) return report_no_agent(app, matching.last);
     const auto instances = *app.instances();
@@ -80,10 +83,11 @@ class TaskPlacement {
       machines += tasks > 0 ? agents : 0;
     }
     TaskLimit limit{all, "the agents do not have enough CPUs or memory for more", app.memory().span()};
-    if (has_fixed_port(app) && machines < limit.tasks) {
+    if (topology::has_fixed_port(app) && machines < limit.tasks) {
       limit = {machines, "a fixed host port allows only one task per agent", app.ports().span()};
     }
-    if (capacity_.one_volume_per_agent && has_persistent_volume(model_, app) && machines < limit.tasks) {
+    if (capacity_.one_volume_per_agent && topology::has_persistent_volume(model_, app) &&
+        machines < limit.tasks) {
       limit = {machines, "a persistent volume allows only one task per agent", app.mounts().span()};
     }
     for (const auto& constraint : constraints) {
@@ -253,4 +257,4 @@ void check_total_capacity(const Capacity& capacity, DiagnosticSink& sink) {
       sink);
 }
 
-}  // namespace herdc::topology
+}  // namespace herdc::backend

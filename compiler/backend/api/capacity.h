@@ -8,7 +8,7 @@
 #include "compiler/support/diagnostics/sink.h"
 
 /// The rules that check whether the agents of a scheduler have room for its apps.
-namespace herdc::topology {
+namespace herdc::backend {
 
 /// The pools and apps of a scheduler, and the ways in which its engine differs from others.
 struct Capacity {
@@ -26,10 +26,10 @@ struct Capacity {
 };
 
 /// Warns if `agents`, the agents of the pools, have no room for the tasks of an app or for its upgrade.
-void check_task_placement(const model::Model& model, const Capacity& capacity, std::vector<Agent> agents,
-                          DiagnosticSink& sink);
+void check_task_placement(const model::Model& model, const Capacity& capacity,
+                          std::vector<topology::Agent> agents, DiagnosticSink& sink);
 
 /// Warns if all apps together request more CPUs or memory than all agents offer.
 void check_total_capacity(const Capacity& capacity, DiagnosticSink& sink);
 
-}  // namespace herdc::topology
+}  // namespace herdc::backend

@@ -35,7 +35,7 @@ struct Revision {
 struct Transition {
   const Revision& before;
   const Revision& after;
-  topology::HostRenames host_renames = topology::renamed_hosts(before.model, after.model);
+  checks::HostRenames host_renames = checks::renamed_hosts(before.model, after.model);
   ledger::Ledger old_ledger = ledger::ledger_of(before.model);
   ledger::Ledger new_ledger = ledger::ledger_of(after.model);
 };

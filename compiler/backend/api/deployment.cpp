@@ -114,8 +114,8 @@ class DeploymentBuilder {
     if (const auto tunnel = topology::encryption_of(model_)) {
       result_.encryption = {.port = *tunnel.port(), .key_generation = *tunnel.key_generation()};
     }
-    if (const auto alerts = topology::evaluator_of(model_).alerts()) {
-      result_.alerts = {.evaluator = topology::evaluator_of(model_)->name,
+    if (const auto alerts = model::evaluator_of(model_).alerts()) {
+      result_.alerts = {.evaluator = model::evaluator_of(model_)->name,
                         .exporter = model_[*alerts.exporter()].name,
                         .notifier = model_[*alerts.notifier()].name,
                         .command = alerts.command().to_vector(),
@@ -124,7 +124,7 @@ class DeploymentBuilder {
     }
     add_mounts();
     result_.intent = {model::relocations_of(model_), model_.plan_suppressions};
-    for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
+    for (const auto& delivery : model::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
     result_.ledger = ledger::ledger_of(model_);
     add_dependents();
@@ -145,7 +145,7 @@ class DeploymentBuilder {
     const auto& group = model_[source.machines];
     const auto pool = model::as<model::SlavesView>(group);
     auto& host = result_.hosts.emplace_back(
-        Deployment::Host{source.name, group.name, bool(pool), topology::ssh_target(model_, id),
+        Deployment::Host{source.name, group.name, bool(pool), model::ssh_target(model_, id),
                          topology::architecture_of(group), source.address});
     host.is_retired = source.is_retired;
     if (const auto os = topology::os_of(group); os && pxe_ && !source.mac.empty() && !source.is_retired) {
@@ -383,7 +383,7 @@ class DeploymentBuilder {
     }
   }
 
-  void add_delivery(const topology::SecretDelivery& delivery) {
+  void add_delivery(const model::SecretDelivery& delivery) {
     auto& entry = result_.agent_secrets.emplace_back();
     entry.pool = model_[delivery.pool].name;
     if (delivery.app) entry.app = delivery.app->name;
@@ -476,8 +476,8 @@ class DeploymentBuilder {
 
   /// Adds the passwords of the registries that a workload's images come from.
   void add_passwords(DeclId workload, Deployment::Names& names) {
-    for (const auto& [registry, login] : topology::logins_of(model_, workload)) {
-      add_secret(topology::password_of(model_, login), names);
+    for (const auto& [registry, login] : model::logins_of(model_, workload)) {
+      add_secret(model::password_of(model_, login), names);
     }
   }
 

@@ -49,7 +49,7 @@ struct Deployment {
   struct Host {
     std::string name, group;
     bool is_agent = false;  ///< `group` is an agent pool
-    topology::SshTarget ssh = {};
+    model::SshTarget ssh = {};
     std::string architecture = {};
     std::string address = {};
     std::string scheduler = {};      ///< the launcher that can drain an agent

@@ -29,7 +29,7 @@ SecretVersions::SecretVersions(const model::Model& model) {
   };
   for (const auto app : model::all<model::AppView>(model)) add_uses(app);
   for (const auto job : model::all<model::JobView>(model)) add_uses(job);
-  for (const auto& delivery : topology::secret_deliveries(model)) {
+  for (const auto& delivery : model::secret_deliveries(model)) {
     if (delivery.app) continue;
     const auto& pool = model[delivery.pool];
     for (const auto& use : delivery.uses) uses_[{pool.kind, pool.name}].insert(use.secret->name);

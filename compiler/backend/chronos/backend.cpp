@@ -170,7 +170,7 @@ void check_shared_state(const model::Model& model, DiagnosticSink& sink) {
   std::map<std::pair<std::string, std::string>, const model::Declaration*> users;  // by servers and path
   for (const auto app : model::all<model::AppView>(model)) {
     const auto setting = [&](const char* name) {
-      const auto* value = topology::env_value(*app, name);
+      const auto* value = model::env_value(*app, name);
       return value == nullptr ? std::nullopt : model::scalar_text(*value);
     };
     const auto servers = setting("CHRONOS_ZK");

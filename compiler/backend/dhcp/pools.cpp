@@ -97,7 +97,7 @@ void check_lost_leases(const backend::PlanContext& context) {
       std::ranges::none_of(topology::networks(after), has_range)) {
     return;
   }
-  for (const auto& host : topology::kept_hosts(before, after, block->name)) {
+  for (const auto& host : checks::kept_hosts(before, after, block->name)) {
     const auto &old = before.hosts[host.before], &now = after.hosts[host.after];
     const bool is_replaced = !old.mac.empty() && !now.mac.empty() && old.mac != now.mac;
     if (is_replaced || install_generation(before, host.before) < install_generation(after, host.after)) {

@@ -160,7 +160,7 @@ void complete_job_change(const backend::Transition& transition, backend::Resourc
   using backend::Action;
   if (planned.action != Action::add && planned.action != Action::replace) return;
   const auto& model = transition.after.model;
-  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, planned.name))) {
+  if (model::runs_once(model, *checks::find_by_name(model, schema::BlockType::service, planned.name))) {
     planned.action = Action::run;
   } else if (planned.action == Action::replace) {
     planned.action = Action::update_in_place;

@@ -29,13 +29,13 @@ void add_script_run(std::string_view script, std::string_view hosts, backend::Re
   add_command(fmt::format("core/{}{} on {}", planned.name, script, hosts), planned);
 }
 
-bool keeps_quorum_size(const topology::MembershipChange& members) {
+bool keeps_quorum_size(const checks::MembershipChange& members) {
   return members.new_size() / 2 == members.old_size() / 2;
 }
 
 /// Describes how the kept members are replaced. Old and new quorum sizes are both in use during the update,
 /// so the larger one applies.
-std::string_view rolling_update_note(const topology::MembershipChange& members) {
+std::string_view rolling_update_note(const checks::MembershipChange& members) {
   if (members.kept.size() < 2) return "";
   const auto quorum = topology::quorum_of(std::max(members.old_size(), members.new_size()));
   const auto running = keeps_quorum_size(members) ? members.new_size() : members.kept.size();
@@ -47,7 +47,7 @@ std::string_view rolling_update_note(const topology::MembershipChange& members) 
 /// first, and if the size changes, the kept members are updated before new ones join.
 ///
 /// The list is attached only to the hosts that join or leave. If too few are kept, no order works (HERD7042).
-void add_quorum_resize_steps(const topology::MembershipChange& members, backend::ResourceChange& planned) {
+void add_quorum_resize_steps(const checks::MembershipChange& members, backend::ResourceChange& planned) {
   const auto& changed = members.removed.empty() ? members.added : members.removed;
   const bool involves_others = members.new_size() + members.removed.size() > changed.size();
   if (!involves_others || members.loses_quorum() ||
@@ -98,7 +98,7 @@ void add_gate_bypass(const backend::Transition& transition, model::ServiceView s
                      backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
   if (!planned.gated || planned.action != backend::Action::replace) return;
-  const auto* old = topology::find_by_name(before, schema::BlockType::service, planned.name);
+  const auto* old = checks::find_by_name(before, schema::BlockType::service, planned.name);
   if (old == nullptr || changes_fixed_port(transition, planned.name)) return;
   const auto old_ports = declared_port_numbers(model::ServiceView(*old));
   for (const auto port : declared_port_numbers(service)) {
@@ -147,11 +147,11 @@ void drop_implied_changes(std::vector<backend::Change>& changes) {
 void complete_service_change(const backend::Transition& transition, const backend::Resource*,
                              backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
-  if (const auto* service = topology::find_by_name(after, schema::BlockType::service, planned.name)) {
+  if (const auto* service = checks::find_by_name(after, schema::BlockType::service, planned.name)) {
     const auto ensemble = topology::ensemble_of(after, *service);
     if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty()) {
-      add_quorum_resize_steps(
-          topology::membership_change(before, after, planned.name, transition.host_renames), planned);
+      add_quorum_resize_steps(checks::membership_change(before, after, planned.name, transition.host_renames),
+                              planned);
     }
     add_gate_bypass(transition, model::ServiceView(*service), planned);
     if (!planned.gated &&
@@ -185,7 +185,7 @@ void complete_machine_change(const backend::Transition& transition, const backen
 void complete_membership_change(const backend::Transition& transition, const backend::Resource*,
                                 backend::ResourceChange& planned) {
   const auto members =
-      topology::membership_change(transition.before.model, transition.after.model, planned.name);
+      checks::membership_change(transition.before.model, transition.after.model, planned.name);
   const auto& [added, removed, kept] = members;
   if (members.loses_state(transition.host_renames)) {  // no order works (HERD7041)
     planned.action = backend::Action::replace;

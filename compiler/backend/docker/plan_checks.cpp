@@ -64,20 +64,20 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
 }
 
 /// Records the ensembles of which the host in `rename` is a member under both of its names.
-void add_affected_ensembles(const backend::Transition& transition, const topology::HostRenames& rename,
+void add_affected_ensembles(const backend::Transition& transition, const checks::HostRenames& rename,
                             AddressTakeovers& hosts) {
   const auto &before = transition.before.model, &after = transition.after.model;
   for (const auto service : model::all<model::ServiceView>(after)) {
     const auto ensemble = topology::ensemble_of(after, service);
     if (!ensemble) continue;
-    const auto members = topology::membership_change(before, after, service->name);
+    const auto members = checks::membership_change(before, after, service->name);
     if (members.count_renamed(rename) == 0) continue;
     // The excluded cases are errors: HERD7041 and HERD7042.
     if (ensemble->changes_members_live && !members.loses_state(transition.host_renames)) {
       hosts.ensembles.insert(service->name);
     }
     if (!ensemble->quorum_env.empty() && members.loses_quorum() &&
-        !topology::membership_change(before, after, service->name, transition.host_renames).loses_quorum()) {
+        !checks::membership_change(before, after, service->name, transition.host_renames).loses_quorum()) {
       hosts.logs.insert(service->name);
     }
   }
@@ -112,7 +112,7 @@ void check_data_owners(const backend::PlanContext& context) {
 }
 
 void check_host_renames(const backend::PlanContext& context) {
-  const auto old_names = topology::hosts_by_address(context.before.model);
+  const auto old_names = checks::hosts_by_address(context.before.model);
   std::map<std::pair<model::DeclId, bool>, AddressTakeovers> groups;  // one warning per machine group
   for (const auto& host : context.after.model.hosts) {
     const auto old = old_names.find(host.address);

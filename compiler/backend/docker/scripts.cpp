@@ -352,7 +352,7 @@ artifact::Lines members_script(const Container& container) {
 artifact::Lines project_settings(const model::Model& model, const Identity& identity) {
   auto lines = entry_head(identity.span, "The name and the identity of the deployment.");
   lines.add(fmt::format("set_project {} {}", literal(identity.deployment), literal(identity.text)));
-  lines.append(runtime::login_table(model, topology::all_logins(model)));
+  lines.append(runtime::login_table(model, model::all_logins(model)));
   return lines;
 }
 

@@ -70,13 +70,13 @@ bool has_listener(model::ProxyView proxy, const std::string& pattern) {
 /// address of an app.
 void check_closed_app_addresses(const backend::PlanContext& context, model::DeclId old_proxy) {
   const auto &before = context.before.model, &after = context.after.model;
-  const auto* proxy = topology::find_by_name(after, schema::BlockType::proxy, before[old_proxy].name);
+  const auto* proxy = checks::find_by_name(after, schema::BlockType::proxy, before[old_proxy].name);
   if (proxy == nullptr) return;
   for (const auto& [pattern, uses] : backend::app_listeners_of(before, old_proxy)) {
     if (has_listener(model::ProxyView(*proxy), pattern)) continue;
     for (const auto& use : uses) {
-      const auto* client = topology::find_by_name(after, before[use.from].kind, before[use.from].name);
-      const auto* app = topology::find_by_name(after, schema::BlockType::app, before[use.to].name);
+      const auto* client = checks::find_by_name(after, before[use.from].kind, before[use.from].name);
+      const auto* app = checks::find_by_name(after, schema::BlockType::app, before[use.to].name);
       if (client == nullptr || app == nullptr) continue;
       context.sink
           .report(catalog::renamed_routed_port, model::AppView(*app).ports()[use.port].span(),
@@ -101,7 +101,7 @@ void check_renamed_ports(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
   for (const auto id : before.of_kind(schema::BlockType::proxy)) check_closed_app_addresses(context, id);
   for (const auto proxy : model::all<model::ProxyView>(after)) {
-    const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, proxy->name);
+    const auto* old_proxy = checks::find_by_name(before, schema::BlockType::proxy, proxy->name);
     if (old_proxy == nullptr) continue;
     for (const auto& [label, route] : proxy.route()) {
       for (const auto old_port : topology::ports_of(model::ProxyView(*old_proxy).route()[label])) {
@@ -117,7 +117,7 @@ void check_moved_health_paths(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
   DiagnosticSink reported_earlier;
   for (const auto id : after.of_kind(schema::BlockType::proxy)) {
-    const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, after[id].name);
+    const auto* old_proxy = checks::find_by_name(before, schema::BlockType::proxy, after[id].name);
     if (old_proxy == nullptr) continue;
     std::map<std::pair<std::string, std::string>, std::string> old_paths;  // by route and app
     for (const auto& route :

@@ -34,8 +34,8 @@ void check_service_ports(const model::Model& model, DiagnosticSink& sink);
 /// Reports the labels of apps that configure marathon-lb, if the cluster has a proxy.
 void check_marathon_lb_labels(const model::Model& model, DiagnosticSink& sink);
 
-inline constexpr std::array model_rules = {topology::Rule{"service-ports", check_service_ports},
-                                           topology::Rule{"marathon-lb-label", check_marathon_lb_labels}};
+inline constexpr std::array model_rules = {checks::Rule{"service-ports", check_service_ports},
+                                           checks::Rule{"marathon-lb-label", check_marathon_lb_labels}};
 
 inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_renamed_ports,
                                                                   &check_moved_health_paths};

@@ -184,7 +184,7 @@ model::Typed<std::string> role_path(const RouteBuilder& builder, model::Workload
 /// Returns whether the state of the masters needs a login, or will in a later deployment. The proxy's check
 /// has to change before that.
 bool may_require_login(model::Workload masters) {
-  return masters && topology::env_value(*masters, "MESOS_AUTHENTICATE_HTTP_READONLY") != nullptr;
+  return masters && model::env_value(*masters, "MESOS_AUTHENTICATE_HTTP_READONLY") != nullptr;
 }
 
 void select_role(RouteBuilder& builder) {

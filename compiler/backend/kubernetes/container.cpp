@@ -45,7 +45,7 @@ void build_command(Builder& builder) {
         .put("name", text(*name, name.span()));
   }
   // launch.sh creates this Secret. The names of other objects have no dot.
-  if (const auto logins = topology::logins_of(builder.model, builder.id); !logins.empty()) {
+  if (const auto logins = model::logins_of(builder.model, builder.id); !logins.empty()) {
     append(builder.pod, "spec.imagePullSecrets", Document::object(logins.begin()->second.key_span()))
         .put("name", builder.name_with(".registry"));
   }

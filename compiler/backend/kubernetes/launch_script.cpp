@@ -30,7 +30,7 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
       }
     }
     std::vector origins{workload.span};
-    for (const auto& [registry, login] : topology::logins_of(model, row.workload)) {
+    for (const auto& [registry, login] : model::logins_of(model, row.workload)) {
       words += " @" + registry;
       origins.push_back(login.key_span());
       script.logins.emplace(registry, login);

@@ -89,8 +89,8 @@ void add_properties(Builder& builder, std::vector<Property>& properties) {
 }
 
 bool is_stateful(const model::Model& model, const std::string& name) {
-  return topology::has_persistent_volume(
-      model, model::AppView(*topology::find_by_name(model, BlockType::app, name)));
+  return topology::has_persistent_volume(model,
+                                         model::AppView(*checks::find_by_name(model, BlockType::app, name)));
 }
 
 void complete_app_change(const backend::Transition& transition, const backend::Resource*,
@@ -107,7 +107,7 @@ void complete_app_change(const backend::Transition& transition, const backend::R
 /// A new definition of a job without a schedule is a new Job, which runs.
 void complete_job_change(const backend::Transition& transition, const backend::Resource*,
                          backend::ResourceChange& planned) {
-  const auto* job = topology::find_by_name(transition.after.model, BlockType::job, planned.name);
+  const auto* job = checks::find_by_name(transition.after.model, BlockType::job, planned.name);
   const bool is_new = planned.action == backend::Action::add || planned.action == backend::Action::replace;
   if (is_new && job != nullptr && !model::JobView(*job).schedule()) planned.action = backend::Action::run;
 }
@@ -139,7 +139,7 @@ void check_claim_changes(const backend::PlanContext& context) {
         !context.scope.includes(planned.name)) {
       continue;
     }
-    const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, planned.name));
+    const model::AppView app(*checks::find_by_name(context.after.model, BlockType::app, planned.name));
     context.sink
         .report(catalog::reserved_resource_changed, app.mounts().span(), app->path, "Kubernetes", "volumes")
         .with_subjects(model::subjects_of(context.after.model, *app))

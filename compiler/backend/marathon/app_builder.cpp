@@ -303,7 +303,7 @@ Document constraint(const AppBuilder& builder, const topology::Constraint& rule)
 /// Returns the constraint that keeps an app off the agents to which no deployment has delivered its files, if
 /// it needs one. Unlike `CLUSTER`, `LIKE` ignores the agents of the app's other tasks.
 std::optional<Document> deployed_constraint(const AppBuilder& builder) {
-  const auto uses = topology::secret_uses(builder.model(), builder.app());
+  const auto uses = model::secret_uses(builder.model(), builder.app());
   const auto config = builder.app().config();
   if ((uses.empty() && !config) || !builder.cluster().has_deployed_attribute) return std::nullopt;
   auto entry = Document::array(uses.empty() ? config.span() : uses.front().span);

@@ -48,10 +48,10 @@ inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_persist
                                                                   &check_port_indexes};
 
 inline constexpr std::array model_rules = {
-    topology::Rule{"launch-timeout", check_launch_timeouts},
-    topology::Rule{"routed-app", check_routed_apps},
-    topology::Rule{"task-placement", check_task_placement},
-    topology::Rule{"agent-capacity", check_agent_capacity},
+    checks::Rule{"launch-timeout", check_launch_timeouts},
+    checks::Rule{"routed-app", check_routed_apps},
+    checks::Rule{"task-placement", check_task_placement},
+    checks::Rule{"agent-capacity", check_agent_capacity},
 };
 
 extern const backend::Engine engine;

@@ -196,7 +196,7 @@ bool is_app_change(const backend::ResourceChange& planned, backend::Action actio
 }
 
 model::AppView find_app(const backend::Revision& revision, const backend::ResourceChange& planned) {
-  return model::AppView(*topology::find_by_name(revision.model, schema::BlockType::app, planned.name));
+  return model::AppView(*checks::find_by_name(revision.model, schema::BlockType::app, planned.name));
 }
 
 }  // namespace

@@ -39,12 +39,12 @@ struct Timeout {
 std::optional<Timeout> launch_timeout(const Model& model, model::DeclId masters, std::string& marathon) {
   std::optional<Timeout> shortest;
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto* value = topology::env_value(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
+    const auto* value = model::env_value(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
     if (!topology::is_marathon(model[id]) || value == nullptr) continue;
     const bool serves = std::any_of(model.edges.begin(), model.edges.end(), [&](const model::Edge& edge) {
       return edge.from == id && edge.to == masters;
     });
-    const auto number = topology::integer_on(*value, model.hosts_of(id).front());
+    const auto number = model::integer_on(*value, model.hosts_of(id).front());
     if (!serves || !number || (shortest && shortest->milliseconds <= *number)) continue;
     const bool own = value->span.file == model[id].span.file;
     shortest = {*number,
@@ -70,7 +70,7 @@ bool starts_before_stopping(const Model& model, AppView app, std::int64_t instan
   return model::minimum_health_capacity(app).millionths() * instances > (instances - 1) * Decimal::scale;
 }
 
-topology::Capacity capacity_of(const Model& model) {
+backend::Capacity capacity_of(const Model& model) {
   return {.pools = model::all_on<SlavesView>(model, "marathon"),
           .apps = model::all_on<AppView>(model, "marathon"),
           .offered_memory = &topology::offered_memory,
@@ -122,11 +122,11 @@ void check_routed_apps(const Model& model, DiagnosticSink& sink) {
 }
 
 void check_task_placement(const Model& model, DiagnosticSink& sink) {
-  topology::check_task_placement(model, capacity_of(model), topology::agents_of(model), sink);
+  backend::check_task_placement(model, capacity_of(model), topology::agents_of(model), sink);
 }
 
 void check_agent_capacity(const Model& model, DiagnosticSink& sink) {
-  topology::check_total_capacity(capacity_of(model), sink);
+  backend::check_total_capacity(capacity_of(model), sink);
 }
 
 }  // namespace herdc::marathon

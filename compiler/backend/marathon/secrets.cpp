@@ -20,7 +20,7 @@ void add_marathon_secret(AppBuilder& builder, const std::string& variable, model
 }
 
 Document agent_path(const AppBuilder& builder, std::string_view name, Span use) {
-  return Document::string(fmt::format("{}/{}", topology::secret_directory(builder.app()), name), use);
+  return Document::string(fmt::format("{}/{}", model::secret_directory(builder.app()), name), use);
 }
 
 /// Mounts the directory instead of each file, so that running tasks see a rotated secret.
@@ -44,7 +44,7 @@ void mount_secrets(AppBuilder& builder) {
 }
 
 /// The agent's Docker client reads the file, so the values pass through neither Marathon nor Mesos.
-void add_environment_file(AppBuilder& builder, const topology::SecretUse& use) {
+void add_environment_file(AppBuilder& builder, const model::SecretUse& use) {
   const auto app = builder.app();
   if (!topology::runs_in_docker(app)) {
     builder.sink()
@@ -73,7 +73,7 @@ void build_secrets(AppBuilder& builder) {
       add_marathon_secret(builder, variable, secret, value.span());
     }
   }
-  const auto uses = topology::secret_uses(builder.model(), builder.app());
+  const auto uses = model::secret_uses(builder.model(), builder.app());
   if (!uses.empty() && !builder.cluster().agents.declared) {
     builder.sink()
         .report(catalog::agent_lacks_setting, uses.front().span, builder.app()->path, "a secret",

@@ -252,7 +252,7 @@ void check_uri(const AppBuilder& builder, const Document& uri) {
 void check_host_path(const AppBuilder& builder, const Document& volume) {
   const auto* path = volume.find("hostPath");
   if (path == nullptr || path->as_string() == nullptr || volume.is_default) return;
-  if (*path->as_string() == topology::secret_directory(builder.app()) + "/secrets") return;
+  if (*path->as_string() == model::secret_directory(builder.app()) + "/secrets") return;
   if (!model::exposes_host(*path->as_string(), volume.string_at("mode") != "RO")) return;
   builder.sink()
       .report(catalog::exposes_agent, path->span, fmt::format("`{}`", printable(*path->as_string())))

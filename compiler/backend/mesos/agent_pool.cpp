@@ -186,7 +186,7 @@ class PoolBuilder {
 
  private:
   void add_app_files() {
-    for (const auto& delivery : topology::secret_deliveries(model_)) {
+    for (const auto& delivery : model::secret_deliveries(model_)) {
       const auto app = delivery.app;
       if (delivery.pool != model_.id_of(*pool_) || !app || !app->valid || !app.config()) continue;
       DiagnosticSink reported_by_marathon;
@@ -302,11 +302,11 @@ class PoolBuilder {
 
   /// The agent would publish the logins if it received them through its flag `docker_config`.
   void add_logins() {
-    const auto logins = topology::logins_of(model_, model_.id_of(*pool_));
+    const auto logins = model::logins_of(model_, model_.id_of(*pool_));
     result_.logins = runtime::login_table(model_, logins);
     if (logins.empty() || pool_.env().contains("DOCKER_CONFIG")) return;
     result_.private_entries.push_back(
-        {"", "DOCKER_CONFIG", "", topology::agent_docker_directory, {}, logins.begin()->second.key_span()});
+        {"", "DOCKER_CONFIG", "", model::agent_docker_directory, {}, logins.begin()->second.key_span()});
   }
 
   void add_flags_for_apps() {
@@ -350,7 +350,7 @@ class PoolBuilder {
   /// runtime/logins.sh writes the two files.
   void add_flags_for_logins() {
     const std::string directory = "file:///var/lib/herd/agent/secrets/";
-    const auto& [password, api_login] = result_.mesos_logins = topology::agent_logins(model_, pool_);
+    const auto& [password, api_login] = result_.mesos_logins = model::agent_logins(model_, pool_);
     if (password) add_default({"credential", directory + "credential.json", password.span});
     if (!api_login) return;
     add_default({"http_credentials", directory + "http_credentials.json", api_login.span});

@@ -86,7 +86,7 @@ struct AgentPool {
   bool has_deployed_attribute = false;  ///< whether its agents get `backend::deployed_attribute`
   bool apps_require_attribute = false;  ///< whether apps require it
   artifact::Lines logins{{}};           ///< see `runtime::login_table`
-  topology::AgentLogins mesos_logins;
+  model::AgentLogins mesos_logins;
 };
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.

@@ -102,7 +102,7 @@ class AgentSupportCheck {
     }
     require(app, mesos_containerizer, topology::containerizer_span(app));
     if (app.image()) require(app, mesos_image, topology::containerizer_span(app));
-    if (!topology::logins_of(model_, model_.id_of(*app)).empty() && !app.marathon().contains("container")) {
+    if (!model::logins_of(model_, model_.id_of(*app)).empty() && !app.marathon().contains("container")) {
       require(app, mesos_login, topology::containerizer_span(app));
     }
     if (const auto span = volume_driver_use(model_, app)) require(app, mesos_volume_driver, *span);

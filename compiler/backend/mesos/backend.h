@@ -35,10 +35,10 @@ void check_plain_ports(const model::Model& model, DiagnosticSink& sink);
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 
 inline constexpr std::array model_rules = {
-    topology::Rule{"docker-containerizer", check_containerizers},
-    topology::Rule{"agent-support", check_agent_support},
-    topology::Rule{"framework-authentication", check_framework_authentication},
-    topology::Rule{"plain-ports", check_plain_ports},
+    checks::Rule{"docker-containerizer", check_containerizers},
+    checks::Rule{"agent-support", check_agent_support},
+    checks::Rule{"framework-authentication", check_framework_authentication},
+    checks::Rule{"plain-ports", check_plain_ports},
 };
 
 namespace honoured {

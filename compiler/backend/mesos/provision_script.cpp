@@ -51,7 +51,7 @@ void add_deployed_attribute(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("apps_require_attribute=" + literal(agents.apps_require_attribute ? "yes" : ""));
 }
 
-void add_mesos_logins(artifact::Lines& lines, const topology::AgentLogins& logins) {
+void add_mesos_logins(artifact::Lines& lines, const model::AgentLogins& logins) {
   if (logins.password) {
     lines.add("").add("# The secret with which the agent logs in to the masters.");
     lines.add("password_secret=" + literal(logins.password.secret->name), logins.password.span);

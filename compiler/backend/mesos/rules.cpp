@@ -80,7 +80,7 @@ void check_containerizers(const model::Model& model, DiagnosticSink& sink) {
 void check_framework_authentication(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     if (!topology::is_mesos_master(model[id])) continue;
-    const auto* setting = topology::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
+    const auto* setting = model::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
     if (setting != nullptr && model::scalar_text(*setting) != "false") continue;
     sink.report(catalog::unauthenticated_frameworks, model[id].span, model[id].path)
         .with_hint("give `std.mesos.master` its passwords, and set `logins = \"required\"`");
@@ -90,7 +90,7 @@ void check_framework_authentication(const model::Model& model, DiagnosticSink& s
 void check_plain_ports(const model::Model& model, DiagnosticSink& sink) {
   for (const auto workload : model::all<model::Workload>(model)) {
     const auto setting = [&](std::string_view name) {
-      return model::AnyView(topology::effective_env_value(model, *workload, name));
+      return model::AnyView(model::effective_env_value(model, *workload, name));
     };
     const auto report = [&](model::AnyView value, std::string_view name, std::string_view hint) {
       sink.report(catalog::closed_plain_port, value.span(), name, workload->path)

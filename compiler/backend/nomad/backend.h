@@ -26,7 +26,7 @@ extern const backend::Engine engine;
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 2> resource_kinds;
 
-inline constexpr std::array model_rules = {topology::Rule{"nomad-capacity", check_capacity}};
+inline constexpr std::array model_rules = {checks::Rule{"nomad-capacity", check_capacity}};
 
 inline constexpr backend::Backend backend = {
     .name = "nomad",

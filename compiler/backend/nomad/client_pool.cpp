@@ -60,9 +60,9 @@ class ClientPoolBuilder {
     for (const auto id : model_.of_kind(schema::BlockType::job)) add_needs(model::JobView(model_[id]));
     auto& allowed = set("plugin.docker.config.allow_caps", Document::array(span_));
     for (const auto& [name, span] : capabilities_) allowed.add(Document::string(name, span));
-    for (const auto& [registry, login] : topology::logins_of(model_, model_.id_of(*pool_))) {
+    for (const auto& [registry, login] : model::logins_of(model_, model_.id_of(*pool_))) {
       set("plugin.docker.config.auth.config",
-          Document::string(std::string(topology::agent_docker_directory) + "/config.json", login.key_span()));
+          Document::string(std::string(model::agent_docker_directory) + "/config.json", login.key_span()));
     }
     merge(result_.config, pool_.nomad(), "");
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
@@ -131,7 +131,7 @@ class ClientPoolBuilder {
     for (const auto* key : {"tls.http", "tls.rpc", "tls.verify_server_hostname", "tls.verify_https_client"}) {
       enable(key, servers.ca.span);
     }
-    const auto add_file = [&](std::string_view key, const topology::SecretOutput& output) {
+    const auto add_file = [&](std::string_view key, const model::SecretOutput& output) {
       set(key, Document::string("/var/lib/herd/agent/secrets/" + output.secret->name, output.span));
     };
     add_file("tls.ca_file", servers.ca);

@@ -81,7 +81,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   }
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
-  lines.append(runtime::login_table(model, topology::logins_of(model, model.id_of(*pool))));
+  lines.append(runtime::login_table(model, model::logins_of(model, model.id_of(*pool))));
   add_client_hosts(lines, model, pool);
   lines.add("").add("provision_main \"$@\"");
   return lines;

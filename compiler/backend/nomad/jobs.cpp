@@ -90,7 +90,7 @@ void complete_job_change(const backend::Transition& transition, const backend::R
   if (planned.action != backend::Action::update_in_place) return;
   static const Regex defining(
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
-  const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, planned.name));
+  const model::JobView job(*checks::find_by_name(transition.after.model, BlockType::job, planned.name));
   if (!job.schedule() && std::ranges::any_of(planned.changes, [](const auto& change) {
         return defining.matches(change.name);
       })) {

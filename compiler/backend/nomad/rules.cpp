@@ -32,7 +32,7 @@ void check_task_size(View workload, const std::vector<SlavesView>& pools, Diagno
 }  // namespace
 
 void check_capacity(const model::Model& model, DiagnosticSink& sink) {
-  std::map<model::DeclId, topology::Capacity> schedulers;
+  std::map<model::DeclId, backend::Capacity> schedulers;
   for (const auto pool : model::all_on<SlavesView>(model, "nomad")) {
     schedulers[*pool.masters()].pools.push_back(pool);
   }
@@ -52,8 +52,8 @@ void check_capacity(const model::Model& model, DiagnosticSink& sink) {
       return rollout_of(of, app, instances).canaries;
     };
     capacity.one_volume_per_agent = true;
-    topology::check_task_placement(model, capacity, topology::nomad_clients_of(model, capacity.pools), sink);
-    topology::check_total_capacity(capacity, sink);
+    backend::check_task_placement(model, capacity, topology::nomad_clients_of(model, capacity.pools), sink);
+    backend::check_total_capacity(capacity, sink);
   }
 }
 

@@ -82,7 +82,7 @@ class Emitter {
 }  // namespace
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
-  const auto evaluator = topology::evaluator_of(input.model);
+  const auto evaluator = model::evaluator_of(input.model);
   if (!evaluator) return;
   const Cluster cluster{input.model, input.sources, evaluator, backend::describe_deployment(input, tree),
                         checks::describe_failures(input.model)};

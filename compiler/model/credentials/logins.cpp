@@ -3,14 +3,14 @@
 #include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/workloads.h"
 
-namespace herdc::topology {
+namespace herdc::model {
 namespace {
 
-std::string registry_of_image(const model::Model& model, const model::Declaration& image) {
+std::string registry_of_image(const Model& model, const Declaration& image) {
   if (image.kind != schema::BlockType::base) {
-    return registry_host(model::ClusterView(model[model.cluster]).registry().value_or(""));
+    return registry_host(ClusterView(model[model.cluster]).registry().value_or(""));
   }
-  const auto name = model::name_of_base(image);
+  const auto name = name_of_base(image);
   return name ? registry_host(name->repository) : "";
 }
 
@@ -20,23 +20,23 @@ std::string registry_host(std::string_view reference) {
   return std::string(reference.substr(0, reference.find('/')));
 }
 
-Logins all_logins(const model::Model& model) {
+Logins all_logins(const Model& model) {
   Logins logins;
   if (!model.cluster.valid()) return logins;
-  for (const auto& [registry, login] : model::ClusterView(model[model.cluster]).login()) {
+  for (const auto& [registry, login] : ClusterView(model[model.cluster]).login()) {
     if (login.username() && password_of(model, login)) logins.emplace(registry, login);
   }
   return logins;
 }
 
-Logins logins_of(const model::Model& model, model::DeclId id) {
+Logins logins_of(const Model& model, DeclId id) {
   const auto declared = all_logins(model);
   Logins needed;
   if (declared.empty()) return needed;
-  const auto pool = model::as<model::SlavesView>(model[id]);
+  const auto pool = as<SlavesView>(model[id]);
   for (const auto& edge : model.edges) {
-    if (edge.kind == model::EdgeKind::builds &&
-        (pool ? serves(model, pool, model[edge.from]) : edge.from == id)) {
+    if (edge.kind == EdgeKind::builds &&
+        (pool ? topology::serves(model, pool, model[edge.from]) : edge.from == id)) {
       if (const auto login = declared.find(registry_of_image(model, model[edge.to]));
           login != declared.end()) {
         needed.insert(*login);
@@ -46,4 +46,4 @@ Logins logins_of(const model::Model& model, model::DeclId id) {
   return needed;
 }
 
-}  // namespace herdc::topology
+}  // namespace herdc::model

@@ -29,7 +29,7 @@ std::string version_in_tag(std::string tag, const Regex& pattern) {
 
 /// Returns the number that the container receives for a named port, or "" if it receives none.
 std::string port_in_environment(ServiceView service, const std::string& port, model::HostId host) {
-  if (const auto value = service.env()[topology::port_variable(port)].at(host).text()) return *value;
+  if (const auto value = service.env()[model::port_variable(port)].at(host).text()) return *value;
   const auto listen = service.ports()[port].listen();
   return listen ? std::to_string(*listen) : "";
 }
@@ -191,7 +191,7 @@ class LedgerBuilder {
            .span = span,
            .location_spans = {volume.host_path().span()}});
     };
-    if (const auto* id = topology::env_value(service, ensemble.id_env)) {
+    if (const auto* id = model::env_value(service, ensemble.id_env)) {
       const auto text = model::scalar_text(model::for_host(*id, host));
       add_value(ensemble.id_env, text.value_or(""), catalog::member_id_changed.code, id->span);
     }
@@ -253,7 +253,7 @@ class LedgerBuilder {
 
   /// `site` is the location of the data that depends on the variable, unless that is a volume.
   void add_variable(model::Workload workload, const std::string& name, const std::string& site) {
-    const model::AnyView variable(topology::effective_env_value(model_, *workload, name));
+    const model::AnyView variable(model::effective_env_value(model_, *workload, name));
     const auto code = code_text(catalog::init_variable_changed.code);
     const auto span = variable ? variable.span() : workload->span;
     const auto value = describe(variable);
@@ -294,7 +294,7 @@ class LedgerBuilder {
 
   void add_external_init_variables(model::Workload workload) {
     for (const auto& [name, variable] : model::external_init_variables(model_, *workload)) {
-      const model::AnyView location(topology::effective_env_value(model_, *workload, variable.location));
+      const model::AnyView location(model::effective_env_value(model_, *workload, variable.location));
       if (location) add_variable(workload, name, variable.location + "=" + values_of(location));
     }
   }

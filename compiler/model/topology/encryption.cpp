@@ -29,7 +29,7 @@ void add_ssh_servers(const model::Model& model, std::vector<CleartextServer>& se
     const auto& group = model[model.hosts[host].machines];
     const auto span = model::field_span(group, *schema::find_field(group.kind, "ssh"));
     for (const auto port :
-         std::set{default_ssh_port, ssh_target(model, host).port.value_or(default_ssh_port)}) {
+         std::set{default_ssh_port, model::ssh_target(model, host).port.value_or(default_ssh_port)}) {
       if (port == default_ssh_port && taken.contains(host)) continue;
       auto& server =
           by_port.try_emplace(port, CleartextServer{"SSH", "tcp", port, port, {}, span}).first->second;

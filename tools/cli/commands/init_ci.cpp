@@ -107,7 +107,7 @@ class CiSetup {
   }
 
   remote::SshExport export_ssh() const {
-    std::vector<topology::SshTarget> targets;
+    std::vector<model::SshTarget> targets;
     for (const auto& host : cluster_.hosts) {
       if (!host.ssh.is_local) targets.push_back(host.ssh);
     }

@@ -26,7 +26,7 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
 model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler) {
   for (const auto* name :
        {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"}) {
-    if (const model::AnyView value(env_value(model[scheduler], name)); value) {
+    if (const model::AnyView value(model::env_value(model[scheduler], name)); value) {
       return value.as<model::DeclId>();
     }
   }

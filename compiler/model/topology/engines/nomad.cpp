@@ -27,11 +27,11 @@ NomadServers nomad_servers(const model::Model& model, model::DeclId id) {
   const auto service = model::as<model::ServiceView>(model[id]);
   return {.http = addresses_of(model, service, "http"),
           .rpc = addresses_of(model, service, "rpc"),
-          .ca = secret_output(model, id, "ca"),
-          .server_certificate = secret_output(model, id, "server_certificate"),
-          .client_certificate = secret_output(model, id, "client_certificate"),
-          .reader_certificate = secret_output(model, id, "reader_certificate"),
-          .token = secret_output(model, id, "token")};
+          .ca = model::secret_output(model, id, "ca"),
+          .server_certificate = model::secret_output(model, id, "server_certificate"),
+          .client_certificate = model::secret_output(model, id, "client_certificate"),
+          .reader_certificate = model::secret_output(model, id, "reader_certificate"),
+          .token = model::secret_output(model, id, "token")};
 }
 
 std::vector<model::MapView<model::AnyView>> raw_nomad_tasks(const model::Declaration& workload) {

@@ -23,12 +23,12 @@ struct NomadAddress {
 
 /// The addresses and credentials of a Nomad service. Each certificate is a PEM file that includes its key.
 struct NomadServers {
-  std::vector<NomadAddress> http, rpc;  ///< one for each host, or none if the service lacks the port
-  SecretOutput ca;                      ///< absent if the servers do not use TLS
-  SecretOutput server_certificate;      ///< for the servers, and for the launcher on their hosts
-  SecretOutput client_certificate;      ///< for Nomad clients
-  SecretOutput reader_certificate;      ///< for proxies, which send no token
-  SecretOutput token;                   ///< the management token; absent if the servers do not use ACLs
+  std::vector<NomadAddress> http, rpc;     ///< one for each host, or none if the service lacks the port
+  model::SecretOutput ca;                  ///< absent if the servers do not use TLS
+  model::SecretOutput server_certificate;  ///< for the servers, and for the launcher on their hosts
+  model::SecretOutput client_certificate;  ///< for Nomad clients
+  model::SecretOutput reader_certificate;  ///< for proxies, which send no token
+  model::SecretOutput token;               ///< the management token; absent if the servers do not use ACLs
 };
 
 /// Returns whether a declaration is a service with `provides = "nomad"`.
