@@ -22,7 +22,7 @@ importlib.import_module("herd_lexer")
 pygments.lexers.LEXERS["HerdLexer"] = ("herd_lexer", "herd", ("herd",), ("*.herd",), ())
 LEXERS = {"layers": "text"}
 
-# Titles for the tags of code blocks, which tests/cli/docs.py describes. Any other tag is a file name.
+# Titles for the tags of code blocks, which tests/cli/general/docs.py describes. Any other tag is a file name.
 TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "",
           "repository": "In the herdc repository", "fails": "", "prelude": ""}
 

@@ -33,6 +33,8 @@ herdc_unit_tests(unit_frontend herdc_pipeline
 herdc_unit_tests(unit_backend herdc_plan checks artifact images pipeline docker mesos marathon haproxy diff)
 herdc_unit_tests(unit_commands herdc_cli output diagram tools lsp executor checkout cli)
 
+set(cli_modules ${CMAKE_CURRENT_SOURCE_DIR}/cli/helpers:${CMAKE_CURRENT_SOURCE_DIR}/cli) # for PYTHONPATH
+
 foreach(topic support output blame integration golden diagnostics language cli lsp lint light scenarios fuzz
               harness playbook runner runtime)
   add_subdirectory(${topic})

@@ -29,7 +29,7 @@ jobs:
       - name: Test
         env:
           HERDC: ${{ github.workspace }}/build/release/herdc
-          PYTHONPATH: tests/cli
+          PYTHONPATH: tests/cli/helpers
         run: |
           "$HERDC" fmt --check examples
           "$HERDC" build --check examples/factual

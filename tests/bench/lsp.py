@@ -11,7 +11,7 @@ from statistics import median
 
 from measure import HERDC, HERE, run
 
-sys.path += [str(HERE.parent / "cli"), str(HERE.parent / "lsp")]
+sys.path += [str(HERE.parent / "cli/helpers"), str(HERE.parent / "lsp")]
 from client import Client  # noqa: E402
 
 SOURCE = HERE.parents[1] / "examples/factual/cluster.herd"

@@ -8,7 +8,7 @@ import subprocess
 
 import yaml
 from herdc import Case, main
-from reviewable import failed_hooks
+from build.reviewable import failed_hooks
 
 # Output of iproute2 6.1.
 ROUTE = "192.0.2.1 via 10.0.2.2 dev eth0 src 10.0.2.15 uid 0 \\\\    cache"

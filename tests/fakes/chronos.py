@@ -5,7 +5,7 @@ succeeds as soon as it is due.
   chronos.py PORT     Listens on 127.0.0.1 until killed, and prints its port
 
 The behaviour is that of mesos/chronos 7eff5e0e2d666a94bf240608a05afcbad5f2235f (v3.0.2). Comments name the files below
-src/main/scala/org/apache/mesos/chronos. tests/cli/recordings.py compares it with chronos_recordings.jsonl.
+src/main/scala/org/apache/mesos/chronos. tests/cli/features/recordings.py compares it with chronos_recordings.jsonl.
 
 POST /_control accepts a JSON object with these keys:
   due        Names of scheduled jobs: the clock moves to their next run

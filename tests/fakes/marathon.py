@@ -87,7 +87,7 @@ class Marathon:
         return self.predicted(given, earlier)
 
     def predicted(self, given, earlier):
-        """tests/cli/recordings.py compares this with the recordings."""
+        """tests/cli/features/recordings.py compares this with the recordings."""
         app = copy.deepcopy(DEFAULTS)
         if self.always_merges:
             del app["killSelection"]

@@ -8,7 +8,7 @@ import tarfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/language"), str(ROOT / "tests/cli")]
+sys.path[:0] = [str(ROOT / "tests/language"), str(ROOT / "tests/cli/helpers")]
 
 import archives  # noqa: E402
 import run as language  # noqa: E402

@@ -10,7 +10,7 @@ TESTS = Path(__file__).resolve().parents[1]
 
 def exists(test):
     """Looks for the file of a test, or for its declaration."""
-    folder, name = test.split("/")
+    folder, name = test.split("/", 1)
     return any((TESTS / folder).rglob(f"{name}[._]*")) or test in (TESTS / folder / "CMakeLists.txt").read_text()
 
 

@@ -2,7 +2,7 @@
 function(herdc_lsp_test name script)
   herdc_test(
     lsp/${name}
-    ENVIRONMENT PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/cli
+    ENVIRONMENT PYTHONPATH=${cli_modules}
     NEEDS herdc
     TIMEOUT 2400
     ${ARGN}

@@ -1,6 +1,7 @@
 """Tests which changes the playbook refuses, and which record it writes.
 
-`cli/ledger_ways` gives real sources to the scripts of the role, and `light/playbook` covers the reports of real hosts.
+`cli/deploy/ledger_ways` gives real sources to the scripts of the role, and `light/playbook` covers the reports of
+real hosts.
 """
 import base64
 import re

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The rules of scripts/ancestry.sh, with real repositories. cli/ancestry tests how herdc calls it.
+# The rules of scripts/ancestry.sh, with real repositories. cli/deploy/ancestry tests how herdc calls it.
 
 program=$BATS_TEST_DIRNAME/../../runtime/scripts/ancestry.sh
 export GIT_CONFIG_GLOBAL=/dev/null GIT_AUTHOR_NAME=test GIT_COMMITTER_NAME=test EMAIL=test@example.com

@@ -14,7 +14,8 @@ namespace herdc::schema {
 struct Equivalent {
   /// The field that takes the same value, if its type fits: "memory", or "log.driver" for one in a sub-block.
   std::string path = {};
-  /// The hint for any other value. The source in its backticks must compile; tests/cli/hints.py pastes it.
+  /// The hint for any other value. The source in its backticks must compile; tests/cli/check/hints.py pastes
+  /// it.
   std::string_view advice = {};
   const DockerOption* docker_flag = nullptr;
   bool is_exact = false;  ///< `path` has the same meaning, so `--fix` may write it

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Usage: follow_guide.py PAGE STEP FILE
 
-Applies the edits below the heading `## STEP. …` of a page in docs/ to FILE. tests/cli/docs.py describes the tags.
+Applies the edits below the heading `## STEP. …` of a page in docs/ to FILE.
+tests/cli/general/docs.py describes the tags.
 """
 import re
 import sys

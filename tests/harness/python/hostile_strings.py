@@ -71,7 +71,7 @@ def rows(path):
 
 
 def all_rows(path):
-    """Yields the table's rows and the round-trip rows of evil.tsv. tests/cli/evil.py covers the rest of that file."""
+    """Yields the table's rows and the round-trip rows of evil.tsv. tests/cli/check/evil.py covers the rest."""
     yield from rows(path)
     for name, where, text, action, _ in evil_rows(pathlib.Path(path).with_name("evil.tsv")):
         if where == "value" and action == "roundtrip":

@@ -8,4 +8,5 @@ if [[ $("$directory/docker-compose" version --short) == 1.* ]]; then
   echo 'SKIP: the docker-compose in PATH has version 1' >&2
   exit 77
 fi
-PATH=$directory:$PATH exec python3 -B "$tests/cli/import_compose.py" "$@"
+export PYTHONPATH=$tests/cli/helpers:$tests/cli
+PATH=$directory:$PATH exec python3 -B "$tests/cli/importing/compose.py" "$@"

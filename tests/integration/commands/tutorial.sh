@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the `sh host` blocks of the first tutorial against a real dockerd. tests/cli/docs.py runs its other blocks.
+# Runs the `sh host` blocks of the first tutorial against a real dockerd. tests/cli/general/docs.py runs the others.
 #
 # The tutorial's host is a simulated machine without network access, so its data directory comes from the cache of
 # built images.

@@ -11,9 +11,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cli"))
+sys.path[:0] = [str(Path(__file__).resolve().parents[2] / folder) for folder in ("cli/helpers", "cli")]
 from herdc import Case, main  # noqa: E402
-from installation import Project  # noqa: E402
+from features.installation import Project  # noqa: E402
 
 MIB = 1 << 20
 TOOLS = Path(os.environ["WORK"], "tools")
