@@ -2,11 +2,14 @@
 //
 //   expected/<cluster>/…   The generated directory, with executable bits and without the manifest.
 //   expected.embedded      The generated files that consist only of embedded scripts, which expected/ omits.
-//   expected.artifacts     The source lines behind each generated line (--print=artifacts).
+//   expected.artifacts     The source lines behind each generated line, in one case of each backend.
 //   expected.model, .graph, .ast, .program
-//                          The output of --print. Optional: create an empty file and an update fills it.
+//                          The output of --print.
 //
-// Each exact copy of an embedded script is folded into a marker line, so editing a script changes no golden.
+// The last two rows are optional: create an empty file, and an update fills it.
+//
+// Editing runtime/ changes no golden. The linked library and the playbook's role are left out, and each exact
+// copy of another embedded script is folded into a marker line.
 // HERDC_UPDATE=1 rewrites the expected files.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -30,6 +33,11 @@ using Files = std::map<std::string, MemoryFileSystem::File>;
 
 constexpr std::string_view entry = "cluster.herd";
 constexpr std::string_view runtime_prefix = "runtime/";
+
+/// Tests whether a generated file is the same in every project. The committed example has all of these.
+bool is_fixed(std::string_view path) {
+  return path.starts_with(runtime_prefix) || path.starts_with("ansible/roles/");
+}
 
 struct EmbeddedScript {
   std::string marker;
@@ -94,7 +102,7 @@ class Golden {
     }
     compare_trees(c);
     compare_text("expected.embedded", embedded_, true);
-    compare_text("expected.artifacts", provenance(c), true);
+    compare_text("expected.artifacts", provenance(c), false);
     compare_text("expected.diagnostics", diagnostics::render_text(sink.sorted(), c.sources, {}),
                  !sink.sorted().empty());
     for (const auto phase :
@@ -137,7 +145,7 @@ class Golden {
     }
     std::string text;
     for (const auto& [path, of_lines] : places) {
-      if (artifact_at(c, path).path.starts_with(runtime_prefix)) continue;
+      if (is_fixed(artifact_at(c, path).path)) continue;
       text += provenance(path, of_lines, split_lines(artifact_at(c, path).bytes));
     }
     return text;
@@ -188,7 +196,7 @@ class Golden {
   void compare_tree(const artifact::Tree& tree, Files& expected) {
     list_runtime(tree);
     for (const auto& [path, artifact] : tree.artifacts) {
-      if (path.starts_with(runtime_prefix)) continue;
+      if (is_fixed(path)) continue;
       const auto below = tree.name + "/" + path;
       const auto bytes = fold(artifact.bytes, scripts_);
       if (const auto parts = embedded_parts(bytes); !parts.empty()) {
