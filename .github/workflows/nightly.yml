@@ -43,7 +43,7 @@ jobs:
       image: debian:12
       options: --privileged --init # the tests create namespaces and run dockerd
     steps:
-      # Without git, the checkout would be a plain directory, and the tests list their inputs with git.
+      # Without git, the checkout would be a plain directory, and the tests list its files with git.
       - name: Install git
         run: |
           apt-get update

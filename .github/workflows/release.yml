@@ -25,7 +25,7 @@ jobs:
       image: debian:12
       options: --privileged --init # some tests create namespaces
     steps:
-      # Without git, the checkout would be a plain directory, and the tests list their inputs with git.
+      # Without git, the checkout would be a plain directory, and the tests list its files with git.
       - name: Install git
         run: |
           apt-get update

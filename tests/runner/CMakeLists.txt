@@ -1,4 +1,2 @@
 herdc_test(runner/record SET extended COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_record.py)
 herdc_test(runner/machines SET extended COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_machines.py)
-herdc_test(runner/inputs SET extended
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_inputs.py ${CMAKE_BINARY_DIR})

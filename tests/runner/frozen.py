@@ -2,7 +2,7 @@
 import os
 import subprocess
 
-from inputs import list_files
+from checkout import list_files
 
 IDENTITY = ["-c", "user.name=herdc", "-c", "user.email=tests@herdc.invalid"]
 

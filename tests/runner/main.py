@@ -14,10 +14,9 @@ import sys
 import time
 from pathlib import Path
 
+import checkout
 import ctest
-import evidence
 import frozen
-import inputs
 import progress
 import record
 import schedule
@@ -53,10 +52,10 @@ SETS = {
     "heavy": Set("QEMU, and the real Mesos, Marathon and Chronos", packages=("test", "integration", "boot")),
     "soak": Set("Random searches, which print their seed and gate nothing"),
 }
-STALE_SETS = ["sweep", "integration", "e2e"]  # what --stale selects unless it is told otherwise
+ROTATED_SETS = ["sweep", "integration", "e2e"]  # what --oldest selects by default
 FURTHER_PACKAGES = {"integration/arm64": ("cross",)}
 
-# With any of these, a test does something else than its key says.
+# With any of these, a test does not run in its usual form, so its result is not recorded.
 VARIANTS = ["HERDC_DEBIAN", "HERDC_GUARANTEES", "HERDC_MINUTES", "HERDC_POSIX", "HERDC_UPDATE"]
 
 
@@ -79,11 +78,11 @@ def parse_options():
                                ("-LE", "excluded_labels", "Exclude tests by label")]:
         filters.add_argument(option, dest=name, metavar="REGEX", action="append", default=[], help=text)
 
-    parser.add_argument("--stale", action="store_true",
-                        help="List the tests of --sweep, --integration and --e2e, or the selected ones, "
-                             "that have not passed with their current inputs")
+    parser.add_argument("--oldest", action="store_true",
+                        help="List the tests of --sweep, --integration and --e2e, or the selected slow ones: "
+                             "first the failures, then those that have never run, then the oldest passes")
     parser.add_argument("--minutes", type=float, metavar="N",
-                        help="With --stale: run as many of them as fit into N minutes, on a frozen copy of the files")
+                        help="With --oldest: run them in that order for N minutes, on a frozen copy of the files")
     parser.add_argument("-j", dest="jobs", type=int, metavar="N", default=len(os.sched_getaffinity(0)),
                         help="Run N tests at a time (default: the number of CPUs)")
     parser.add_argument("--preset", default="quick", metavar="NAME",
@@ -92,10 +91,10 @@ def parse_options():
     parser.add_argument("--no-packages", action="store_true", help="Do not install packages")
 
     options = parser.parse_args()
-    if options.minutes is not None and not options.stale:
-        parser.error("--minutes requires --stale")
-    if options.build_only and options.stale:
-        parser.error("--build-only cannot be used with --stale")
+    if options.minutes is not None and not options.oldest:
+        parser.error("--minutes requires --oldest")
+    if options.build_only and options.oldest:
+        parser.error("--build-only cannot be used with --oldest")
     if options.jobs < 1:
         parser.error("-j must be at least 1")
     return options
@@ -107,7 +106,7 @@ def select(tests, options):
     elif options.names or options.labels:
         sets = [f"set:{name}" for name in SETS]
     else:
-        sets = [f"set:{name}" for name in (STALE_SETS if options.stale else ["default"])]
+        sets = [f"set:{name}" for name in (ROTATED_SETS if options.oldest else ["default"])]
 
     def has_label(test, pattern):
         return any(re.search(pattern, label) for label in test.labels)
@@ -162,25 +161,9 @@ def recorded(tests):
     return [test for test in tests if SETS[test.set].is_recorded]
 
 
-def find_stale(root, tests):
-    """Returns the recorded tests that have no pass under their key in the checkout `root`, the most urgent first."""
-    entries, keys = record.read(RECORD), read_keys(root, tests)
-    stale = [test for test in recorded(tests) if record.is_stale(entries.get(test.name), keys[test.name])]
-    return sorted(stale, key=lambda test: record.urgency(entries.get(test.name)))
-
-
-def read_keys(root, tests):
-    """Returns the keys of the recorded ones among `tests`. Read them before the build, which an edit may miss."""
-    if not recorded(tests):
-        return {}
-    declared = inputs.Inputs(root)
-    return {test.name: declared.key(test.name) for test in recorded(tests)}
-
-
-def run_recorded(root, build, tests, keys, options, deadline=math.inf):
-    """Runs slow tests, and records each result as soon as it is known. Returns the outcomes."""
+def run_recorded(build, tests, tested_commit, options, deadline=math.inf):
+    """Runs slow tests, and records each result at once with `tested_commit()`. Returns the outcomes."""
     variant = next((name for name in VARIANTS if os.environ.get(name)), None)
-    names = [test.name for test in recorded(ctest.list_tests(build))]
     outcomes = []
 
     def on_outcome(outcome):
@@ -191,18 +174,13 @@ def run_recorded(root, build, tests, keys, options, deadline=math.inf):
             log.write_text(outcome.output)
         if outcome.result == ctest.FAILED:
             line += f"  see {log.relative_to(ROOT)}"
-        declared = inputs.Inputs(root)
         if variant:
             line += f"  not recorded, because {variant} is set"
-        elif declared.key(outcome.name) != keys[outcome.name]:
-            line += "  not recorded, because its inputs changed while it ran"
         elif not is_ci():
-            record.add(RECORD, outcome, keys[outcome.name], since=STARTED, exists=declared.has_entry)
-            evidence.write(ROOT, names, record.read(RECORD))
+            record.add(RECORD, outcome, tested_commit(), since=STARTED)
         print(line, flush=True)
 
-    history = schedule.history(record.read(RECORD), tests, keys)
-    schedule.run(build, tests, history, options.jobs, deadline, on_outcome, LOGS)
+    schedule.run(build, tests, record.read(RECORD), options.jobs, deadline, on_outcome, LOGS)
     return outcomes
 
 
@@ -213,7 +191,8 @@ def is_ci():
 def run_selected(options):
     build, all_tests = configure(ROOT, options)
     tests = select(all_tests, options)
-    keys = read_keys(ROOT, tests)
+    # The commit is read before the build and checked after each test, because the files can be edited meanwhile.
+    commit = checkout.current_commit(ROOT, RECORD) if recorded(tests) else None
     log = start_log(options.preset)
     prepare(ROOT, tests, options, log)
     if options.build_only:
@@ -225,27 +204,29 @@ def run_selected(options):
             if outcome.result == ctest.FAILED:
                 print(f"\noutput of {outcome.name}:\n{outcome.output}")
     if recorded(tests):
-        outcomes += run_recorded(ROOT, build, recorded(tests), keys, options)
+        outcomes += run_recorded(build, recorded(tests), lambda: checkout.recheck(ROOT, commit, RECORD), options)
     return print_summary(outcomes, skips_fail=is_ci())
 
 
-def list_stale(options):
+def select_recorded(tests, options):
+    selected = recorded(select(tests, options))
+    if not selected:
+        raise Fatal("--oldest is for slow tests, and none matches the selection")
+    return selected
+
+
+def list_oldest(options):
     _, all_tests = configure(ROOT, options)
-    tests = recorded(select(all_tests, options))
-    stale, entries = find_stale(ROOT, tests), record.read(RECORD)
-    for test in stale:
-        entry = entries.get(test.name)
-        if entry is None:
-            print(f"{test.name:<44} never ran")
+    entries = record.read(RECORD)
+    for test in sorted(select_recorded(all_tests, options), key=lambda test: record.urgency(entries.get(test.name))):
+        if entry := entries.get(test.name):
+            print(f"{test.name:<44} {entry.result:<10} {entry.commit:<18} {entry.date[:10]} {entry.seconds:>5} s")
         else:
-            reason = "changed" if entry.result == ctest.PASSED else entry.result
-            print(f"{test.name:<44} {reason:<10} {entry.date[:10]} {entry.seconds:>5} s")
-    sys.stdout.flush()
-    print(f"{len(stale)} of {len(tests)} recorded tests are stale", file=sys.stderr)
+            print(f"{test.name:<44} never ran")
     return True
 
 
-def run_stale(options):
+def run_oldest(options):
     deadline = time.monotonic() + options.minutes * 60
     FROZEN.parent.mkdir(exist_ok=True)
     with open(FROZEN.with_suffix(".lock"), "w") as lock:
@@ -253,24 +234,22 @@ def run_stale(options):
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Fatal(f"another run is using {FROZEN}") from None
+        commit = checkout.current_commit(ROOT, RECORD)
         frozen.freeze(ROOT, FROZEN)
+        commit = checkout.recheck(ROOT, commit, RECORD)
         print(f"testing the copy in {FROZEN.relative_to(ROOT)}; you can go on editing", flush=True)
         install({"test", "integration"}, options)  # includes ccache, which CMake must find
         build, all_tests = configure(FROZEN, options)
-        tests = select(all_tests, options)
-        stale = find_stale(FROZEN, tests)
-        outcomes = []
-        if stale:
-            prepare(FROZEN, stale, options, start_log(FROZEN.name))
-            outcomes = run_recorded(FROZEN, build, stale, read_keys(FROZEN, stale), options, deadline)
-        remaining = find_stale(FROZEN, tests)
-        print(f"\n{len(remaining)} of {len(recorded(tests))} recorded tests are still stale")
+        tests = select_recorded(all_tests, options)
+        prepare(FROZEN, tests, options, start_log(FROZEN.name))
+        outcomes = run_recorded(build, tests, lambda: commit, options, deadline)
+        print(f"\n{len(tests) - len(outcomes)} of {len(tests)} tests did not fit")
         entries, started = record.read(RECORD), {outcome.name for outcome in outcomes}
-        for test in remaining:
+        for test in tests:
             if test.name not in started and test.name in entries and entries[test.name].result == ctest.FAILED:
                 print(f"{test.name} failed earlier and did not fit; run it with -R")
         if outcomes:
-            print(f"next: commit {RECORD.relative_to(ROOT)} and {evidence.PAGE}")
+            print(f"next: commit {RECORD.relative_to(ROOT)}")
         return print_summary(outcomes, skips_fail=is_ci())
 
 
@@ -289,12 +268,12 @@ def main():
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     try:
         install({"build"}, options)
-        if not options.stale:
+        if not options.oldest:
             action = run_selected
         else:
-            action = list_stale if options.minutes is None else run_stale
+            action = list_oldest if options.minutes is None else run_oldest
         return 0 if action(options) else 1
-    except (Fatal, inputs.UndeclaredTest, record.Malformed, re.error, subprocess.CalledProcessError) as error:
+    except (Fatal, record.Malformed, re.error, subprocess.CalledProcessError) as error:
         print(f"tests/run.sh: {error}", file=sys.stderr)
         return 2
     except KeyboardInterrupt:

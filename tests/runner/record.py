@@ -4,9 +4,11 @@ import datetime
 import fcntl
 import os
 
+from checkout import is_exact
 from ctest import FAILED, PASSED, SKIPPED
 
 UNFINISHED = "unfinished"  # stopped because the time was up; its duration is a lower limit
+VERDICTS = (PASSED, FAILED)
 
 
 class Malformed(Exception):
@@ -16,9 +18,9 @@ class Malformed(Exception):
 @dataclasses.dataclass(frozen=True)
 class Entry:
     name: str
-    key: str
     result: str
-    date: str  # UTC, in ISO 8601
+    commit: str  # from checkout.current_commit
+    date: str  # UTC, in ISO 8601. It orders the tests, because git may not know the commit after a rebase.
     seconds: int
 
 
@@ -37,48 +39,44 @@ def read(path):
         if line == HEADER:
             continue
         try:
-            name, key, result, date, seconds = line.split("\t")
-            entries.append(Entry(name, key, result, date, int(seconds)))
+            name, result, commit, date, seconds = line.split("\t")
+            entries.append(Entry(name, result, commit, date, int(seconds)))
         except ValueError:
             raise Malformed(f"{path}:{number}: expected five columns: {HEADER}") from None
+        if result not in (*VERDICTS, SKIPPED, UNFINISHED):
+            raise Malformed(f"{path}:{number}: unknown result `{result}`; the columns are: {HEADER}")
     return {entry.name: entry for entry in sorted(entries, key=lambda entry: entry.date)}
-
-
-def is_stale(entry, key):
-    return entry is None or entry.result != PASSED or entry.key != key
 
 
 def urgency(entry):
     """Returns a sort key: failures come first, then tests that have never run to the end, then the oldest results."""
-    if entry is None or entry.result == UNFINISHED:
+    if entry is None or entry.result not in VERDICTS:
         return (1, "")
     return (0 if entry.result == FAILED else 2, entry.date)
 
 
-def updated(entry, outcome, key):
+def updated(entry, outcome, commit):
     """Returns the entry that replaces `entry`, which may be None. A run without a verdict never erases one."""
     seconds = round(outcome.seconds)
-    has_verdict = entry is not None and entry.result in (PASSED, FAILED)
-    if has_verdict and outcome.result in (SKIPPED, UNFINISHED):
+    if entry is not None and entry.result in VERDICTS and outcome.result not in VERDICTS:
         return dataclasses.replace(entry, seconds=max(entry.seconds, seconds))
-    return Entry(outcome.name, key, outcome.result, now(), seconds)
+    return Entry(outcome.name, outcome.result, commit, now(), seconds)
 
 
-def add(path, outcome, key, since, exists):
-    """Records an outcome, and drops the entries for whose names `exists` returns false.
+def add(path, outcome, commit, since):
+    """Records the outcome of a test that ran at `commit`.
 
-    `since` is the date at which the run began. Entries that other runs have written since then for other inputs are
-    about newer files, so they stay.
+    `since` is the date at which the run began. An entry that another run has written since then may be about newer
+    files, so it stays, unless both runs tested exactly the same commit.
     """
     lock = os.open(path.parent, os.O_RDONLY)
     try:
         fcntl.flock(lock, fcntl.LOCK_EX)
         entries = read(path)
         entry = entries.get(outcome.name)
-        if entry is None or entry.date <= since or entry.key == key:
-            entries[outcome.name] = updated(entry, outcome, key)
-        kept = [entry for name, entry in sorted(entries.items()) if exists(name) or entry.date > since]
-        lines = ["\t".join(map(str, dataclasses.astuple(entry))) for entry in kept]
+        if entry is None or entry.date <= since or (entry.commit == commit and is_exact(commit)):
+            entries[outcome.name] = updated(entry, outcome, commit)
+        lines = ["\t".join(map(str, dataclasses.astuple(entries[name]))) for name in sorted(entries)]
         replacement = path.with_suffix(".new")
         replacement.write_text("\n".join([HEADER, *lines]) + "\n")
         replacement.replace(path)

@@ -1,5 +1,4 @@
 """Runs slow tests, each in a ctest of its own, so that a result is known as soon as its test ends."""
-import dataclasses
 import os
 import signal
 import subprocess
@@ -18,15 +17,9 @@ def usual_seconds(test):
     return test.timeout / 5
 
 
-def history(entries, tests, keys):
-    """Returns the entries of `tests`. A test that hung is expected to take its usual time once its inputs change."""
-    result = {}
-    for test in tests:
-        if entry := entries.get(test.name):
-            if entry.seconds >= test.timeout and entry.key != keys[test.name]:
-                entry = dataclasses.replace(entry, seconds=usual_seconds(test))
-            result[test.name] = entry
-    return result
+def expected_seconds(test, entry):
+    """Returns the last duration of a test. One that hung may have been fixed, and would otherwise never fit again."""
+    return entry.seconds if entry and entry.seconds < test.timeout else usual_seconds(test)
 
 
 def choose(waiting, entries, seconds_left):
@@ -36,7 +29,7 @@ def choose(waiting, entries, seconds_left):
     never run gets its chance.
     """
     def seconds(test):
-        return entries[test.name].seconds if test.name in entries else usual_seconds(test)
+        return expected_seconds(test, entries.get(test.name))
 
     fitting = [test for test in waiting if seconds(test) <= seconds_left]
     if fitting:

@@ -1,5 +1,6 @@
 """Runs tests/run.sh in a small CMake project whose tests are shell scripts, and checks what it runs and records."""
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -9,7 +10,8 @@ import unittest
 from pathlib import Path
 
 import ctest
-import evidence
+import frozen
+import main
 import record
 import schedule
 
@@ -29,18 +31,8 @@ FILES = {
         endforeach()
         herdc_test(slow/random SET soak COMMAND true)
         herdc_test(fast/missing SET extended COMMAND no-such-program)""",
-    "tests/runner/inputs.toml": """
-        ignored = []
-        own = { slow = ["NAME.sh"] }
-        groups = { shared = ["library"] }
-        tests = { "slow/one" = ["@shared", "guide.md#sh host"], "slow/two" = ["library"], "slow/random" = [] }""",
-    evidence.ROWS: 'row = [{ subject = "Scripts", programs = "sh", tests = ["slow/one", "slow/t*"] }]',
-    evidence.PAGE: f"Before\n{evidence.BEGIN}{evidence.END}After\n",
     "one.sh": "exit 0\n",
     "two.sh": "exit 0\n",
-    "library/script.sh": "echo\n",
-    "library/README.md": "Teh library\n",
-    "guide.md": "Teh guide\n\n```sh host\nherdc deploy\n```\n",
 }
 
 
@@ -51,7 +43,16 @@ class Runner(unittest.TestCase):
             self.write(name, text)
         for path in [ROOT / "cmake/test.cmake", *ROOT.glob("tests/*.sh"), *ROOT.glob("tests/runner/*.py")]:
             shutil.copy(path, self.write(path.relative_to(ROOT), ""))
-        subprocess.run(["git", "init", "--quiet", self.root], check=True)
+        self.git("init")
+
+    def git(self, *words):
+        return subprocess.run(["git", "-C", self.root, *frozen.IDENTITY, *words], capture_output=True, text=True,
+                              check=True).stdout.strip()
+
+    def commit(self):
+        self.git("add", "--all")
+        self.git("commit", "--no-gpg-sign", "--message", "Edit")
+        return self.git("rev-parse", "--short=12", "HEAD")
 
     def write(self, name, text):
         path = self.root / name
@@ -71,16 +72,24 @@ class Runner(unittest.TestCase):
         self.assertEqual(process.returncode, status, output + errors)
         return output
 
-    def run_stale(self, minutes=5, status=0):
+    def run_oldest(self, minutes=5, status=0):
         """Returns the names of the tests that were started, in order."""
-        output = self.run_tests("--stale", "--minutes", str(minutes), status=status)
+        output = self.run_tests("--oldest", "--minutes", str(minutes), status=status)
         return [line.split()[1] for line in output.splitlines() if line.startswith("starting")]
 
-    def stale(self, *options):
-        return [line.split()[0] for line in self.run_tests("--stale", *options).splitlines()]
+    def oldest(self, *options):
+        return [line.split()[0] for line in self.run_tests("--oldest", *options).splitlines()]
+
+    def entries(self):
+        return record.read(self.root / "tests/passed.tsv")
 
     def results(self):
-        return {name: entry.result for name, entry in record.read(self.root / "tests/passed.tsv").items()}
+        return {name: entry.result for name, entry in self.entries().items()}
+
+    def recorded_commit(self, name, *options):
+        """Runs one test, and returns the commit of its entry."""
+        self.run_tests("-R", name, *options)
+        return self.entries()[name].commit
 
     def write_record(self, *entries):
         self.write("tests/passed.tsv", "".join("\t".join(entry) + "\n" for entry in entries))
@@ -91,95 +100,99 @@ class Runner(unittest.TestCase):
             self.assertLess(time.monotonic(), limit, f"{name} did not appear")
             time.sleep(0.05)
 
-    def test_the_table_names_each_test_without_a_pass(self):
-        self.write("one.sh", "exit 1\n")
-        self.run_tests("-R", "slow/one", status=1)
-        page = self.root / evidence.PAGE
-        self.assertIn("| Scripts | sh | 0 of 2. **Failed:** `slow/one`. **Not run:** `slow/two` |", page.read_text())
-        self.write("one.sh", "exit 0\n")
-        self.run_stale()
-        self.assertRegex(page.read_text(), r"(?s)^Before\n.*\| Scripts \| sh \| 2 of 2, since [-\d]+ \|\n.*After\n$")
+    def test_the_runner_knows_the_sets_and_the_record_of_this_repository(self):
+        in_cmake = re.search(r"set\(HERDC_TEST_SETS (.*)\)", (ROOT / "cmake/test.cmake").read_text())[1]
+        self.assertEqual(in_cmake.split(), list(main.SETS))
+        self.assertTrue(record.read(main.RECORD))
 
-    def test_only_declared_inputs_make_a_test_stale(self):
-        self.assertEqual(self.run_stale(), ["slow/one", "slow/two"])
-        self.write("guide.md", FILES["guide.md"].replace("Teh", "The"))
-        self.write("library/README.md", "The library\n")
-        self.write("unrelated.sh", "")
-        self.assertEqual(self.stale(), [])
-        self.assertEqual(self.stale("--soak"), ["slow/random"])
+    def test_a_run_records_its_commit_and_changes_only_the_record(self):
+        commit = self.commit()
+        self.assertEqual(self.recorded_commit("slow/one"), commit)
+        self.assertEqual(self.git("status", "--porcelain"), "?? tests/passed.tsv")
+        self.assertEqual(self.recorded_commit("slow/two", "--oldest", "--minutes", "5"), commit)
 
-        self.write("guide.md", FILES["guide.md"].replace("deploy", "status"))
-        self.assertEqual(self.stale(), ["slow/one"])
-        self.write("guide.md", FILES["guide.md"])
-        (self.root / "two.sh").chmod(0o755)
-        self.assertEqual(self.stale(), ["slow/two"])
-        self.write("library/new.sh", "")
-        self.assertEqual(self.stale(), ["slow/one", "slow/two"])
+    def test_uncommitted_changes_are_marked(self):
+        self.assertEqual(self.recorded_commit("slow/random"), "unknown")
+        commit = self.commit()
+        self.write("new.sh", "")
+        self.assertEqual(self.recorded_commit("slow/one"), f"{commit}-dirty")
+        commit = self.commit()
+        self.write("new.sh", "edited")
+        self.assertEqual(self.recorded_commit("slow/two", "--oldest", "--minutes", "5"), f"{commit}-dirty")
 
-    def test_a_failure_is_recorded_and_repeated_alone(self):
-        self.write("one.sh", "exit 1\n")
-        self.assertEqual(self.run_stale(status=1), ["slow/one", "slow/two"])
-        self.assertEqual(self.results(), {"slow/one": "failed", "slow/two": "passed"})
-        self.write("one.sh", "exit 0\n")
-        self.assertEqual(self.run_stale(), ["slow/one"])
-        self.assertEqual(self.stale(), [])
+    def test_an_edit_during_the_build_is_marked(self):
+        self.write("CMakeLists.txt", FILES["CMakeLists.txt"].replace("touch built-${name}", "touch ../../new"))
+        commit = self.commit()
+        self.assertEqual(self.recorded_commit("slow/two"), f"{commit}-dirty")
 
-    def test_failures_go_first_and_then_the_oldest(self):
-        self.write_record(("slow/one", "old", "passed", "2026-01-01", "1"),
-                          ("slow/two", "old", "failed", "2026-02-01", "1"))
-        self.assertEqual(self.run_stale(), ["slow/two", "slow/one"])
-        self.write_record(("slow/one", "old", "passed", "2026-02-01", "9"),
-                          ("slow/two", "old", "passed", "2026-01-01", "1"))
-        self.assertEqual(self.stale(), ["slow/two", "slow/one"])
+    def test_a_commit_during_a_test_is_not_recorded_as_tested(self):
+        self.write("one.sh", f"cd {self.root}; echo >>two.sh\n"
+                             f"git {' '.join(frozen.IDENTITY)} commit --no-gpg-sign --all --message Later\n")
+        commit = self.commit()
+        self.assertEqual(self.recorded_commit("slow/one"), f"{commit}-dirty")
+
+    def test_a_failure_is_recorded_until_the_test_passes(self):
+        self.write("two.sh", "exit 1\n")
+        self.assertEqual(self.run_oldest(status=1), ["slow/one", "slow/two"])
+        self.assertEqual(self.results(), {"slow/one": "passed", "slow/two": "failed"})
+        self.write("two.sh", "exit 0\n")
+        self.assertEqual(self.run_oldest(), ["slow/two", "slow/one"])
+        self.assertEqual(self.results(), {"slow/one": "passed", "slow/two": "passed"})
+
+    def test_failures_go_first_then_new_tests_and_then_the_oldest_whatever_git_knows(self):
+        self.write_record(("slow/one", "passed", "rebased", "2026-01-01", "1"),
+                          ("slow/two", "failed", "rebased", "2026-02-01", "1"))
+        self.assertEqual(self.oldest("-L", "slow"), ["slow/two", "slow/random", "slow/one"])
+        self.write_record(("slow/one", "passed", self.commit(), "2026-02-01", "1"),
+                          ("slow/two", "passed", "rebased", "2026-01-01", "9"))
+        self.assertEqual(self.oldest(), ["slow/two", "slow/one"])
+        self.assertEqual(self.run_oldest(), ["slow/two", "slow/one"])
 
     def test_a_test_that_does_not_fit_is_left_out(self):
-        self.write_record(("slow/one", "old", "failed", "2026-01-01", "600"))
-        self.assertEqual(self.run_stale(minutes=5), ["slow/two"])
+        self.write_record(("slow/one", "failed", "old", "2026-01-01", "600"))
+        self.assertEqual(self.run_oldest(minutes=5), ["slow/two"])
 
-    def test_a_test_that_hung_runs_again_after_an_edit(self):
-        self.write_record(("slow/one", "old", "failed", "2026-01-01", "1200"))
-        self.assertEqual(self.run_stale(minutes=10), ["slow/one", "slow/two"])
+    def test_a_test_that_hung_runs_again(self):
+        self.write_record(("slow/one", "failed", "old", "2026-01-01", "1200"))
+        self.assertEqual(self.run_oldest(minutes=10), ["slow/one", "slow/two"])
 
-    def test_only_the_entries_of_deleted_tests_are_dropped(self):
-        self.write_record(("slow/random", "old", "passed", "2026-01-01", "1"),
-                          ("slow/deleted", "old", "passed", "2026-01-01", "1"),
-                          ("slow/new", "newer", "passed", "2999-01-01", "1"),
-                          ("slow/two", "newer", "failed", "2999-01-01", "1"))
+    def test_the_entries_of_other_builds_and_of_later_runs_stay(self):
+        self.write_record(("slow/static", "passed", "old", "2026-01-01", "1"),
+                          ("slow/two", "failed", "newer", "2999-01-01", "1"))
         self.run_tests("-R", "two")
-        self.assertEqual(self.results(), {"slow/random": "passed", "slow/new": "passed", "slow/two": "failed"})
+        self.assertEqual(self.results(), {"slow/static": "passed", "slow/two": "failed"})
+
+    def test_a_malformed_record_is_refused(self):
+        for row in ("slow/one", "passed"), ("slow/one", "old", "passed", "2026-01-01", "1"):
+            self.write_record(row)
+            self.run_tests("--oldest", status=2)
 
     def test_the_variables_of_a_git_hook_do_not_expose_the_repository(self):
         def repository():
             return {path: path.read_bytes() for path in self.root.glob(".git/**/*") if path.is_file()}
 
         before = repository()
-        self.run_tests("--stale", "--minutes", "5",
+        self.run_tests("--oldest", "--minutes", "5",
                        GIT_DIR=f"{self.root}/.git", GIT_INDEX_FILE=f"{self.root}/.git/index")
         self.assertEqual(repository(), before)
 
-    def test_an_edit_during_the_build_is_not_recorded_as_tested(self):
-        self.write("CMakeLists.txt", FILES["CMakeLists.txt"].replace("touch built-${name}", "touch ../../library/new"))
-        self.assertIn("its inputs changed", self.run_tests("-R", "two"))
-        self.assertEqual(self.results(), {})
-
     def test_edits_during_a_run_do_not_reach_it(self):
         self.write("one.sh", f"touch {self.root}/started; until [ -e {self.root}/edited ]; do sleep 0.05; done\n")
-        process = self.start("--stale", "--minutes", "5")
+        commit = self.commit()
+        process = self.start("--oldest", "--minutes", "5")
         self.wait_for("started")
         self.write("two.sh", "exit 1\n")
         self.write("edited", "")
         process.communicate()
         self.assertEqual(self.results(), {"slow/one": "passed", "slow/two": "passed"})
-        self.assertEqual(self.stale(), ["slow/two"])
+        self.assertEqual(self.entries()["slow/two"].commit, commit)
 
     def test_the_log_shows_the_progress_of_a_running_test(self):
         self.write("one.sh", "echo first step\n"
                    f"until grep -q 'first step' {self.root}/build/logs/slow/one.log; do sleep 0.05; done\n")
         self.assertIn("progress in", self.run_tests("-R", "one"))
 
-    def test_a_result_without_a_frozen_copy_counts_only_if_the_inputs_stayed(self):
-        self.write("one.sh", f"echo edited >{self.root}/library/script.sh\n")
-        self.run_tests("-R", "one")
+    def test_variants_and_ci_are_not_recorded(self):
         self.run_tests("-R", "two", HERDC_GUARANTEES="some")
         self.run_tests("-R", "two", CI="true")
         self.assertEqual(self.results(), {})
@@ -192,7 +205,7 @@ class Runner(unittest.TestCase):
     def test_a_skip_is_no_pass_and_a_missing_program_is_no_skip(self):
         self.write("one.sh", "echo SKIP: no daemon; exit 77\n")
         self.assertIn("slow/one: no daemon", self.run_tests("-R", "one"))
-        self.assertIn("slow/one", self.stale())
+        self.assertEqual(self.results(), {"slow/one": "skipped"})
         self.run_tests("-R", "one", status=1, CI="true")
         self.assertIn("0 passed, 1 failed, 0 skipped", self.run_tests("--extended", status=1))
 
@@ -237,7 +250,7 @@ class Runner(unittest.TestCase):
                      logs=self.root / "build/logs")
         self.assertEqual([outcome.result for outcome in outcomes], ["unfinished"])
 
-        failed = record.Entry("slow/one", "old", "failed", "2026-01-01", 0)
+        failed = record.Entry("slow/one", "failed", "old", "2026-01-01", 0)
         self.assertEqual(record.updated(failed, outcomes[0], "new").result, "failed")
 
 
