@@ -6,7 +6,7 @@ import jsonschema
 
 from herdc import ROOT, Case, main
 
-SCHEMA = json.loads((ROOT / "tests/cli/sarif/sarif-2.1.0-rtm.5.json").read_text())
+SCHEMA = json.loads((ROOT / "tests/cli/check/sarif/sarif-2.1.0-rtm.5.json").read_text())
 
 
 class Check(Case):
