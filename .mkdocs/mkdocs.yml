@@ -184,6 +184,7 @@ nav:
       - contributing/adding_a_diagnostic.md
       - contributing/adding_a_backend.md
       - contributing/adding_a_stdlib_service.md
+      - contributing/runtime_code.md
       - contributing/internal_formats.md
       - Design decisions:
           - decisions/README.md

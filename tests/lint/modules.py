@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that the Bash modules in runtime/ follow the conventions of
-runtime/README.md: explicit imports without cycles, one owner for each name among the folders of a script, no
-use of a caller's locals, no unchecked output of a container, and no unchecked change of a file.
+docs/contributing/runtime_code.md: explicit imports without cycles, one owner for each name among the folders of a
+script, no use of a caller's locals, no unchecked output of a container, and no unchecked change of a file.
 
   modules.py [ROOT]           prints each violation; exits with status 1 if there are any
   modules.py --try ROOT       injects errors into the modules, one at a time, and fails if one is not detected

@@ -153,7 +153,8 @@ class Pages(Case):
         self.assertEqual(missing, [])
 
     def test_links_and_anchors_exist(self):
-        for page in [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "compiler/README.md", *DOCS.rglob("*.md")]:
+        readmes = [ROOT / folder / "README.md" for folder in (".", "compiler", "runtime", "tools")]
+        for page in [*readmes, ROOT / "CONTRIBUTING.md", *DOCS.rglob("*.md")]:
             prose = re.sub(r"`[^`\n]*`", "", ITEM.sub("", page.read_text()))
             for path, anchor in re.findall(r"\]\(([\w./-]*)(?:#([\w-]+))?\)", prose):
                 target = page.parent / path if path else page
