@@ -7,6 +7,7 @@
 #   tests/packages.sh boot          Install QEMU and its firmware, for the network boot tests
 #   tests/packages.sh cross         Install the compiler and the emulator for arm64
 #   tests/packages.sh docs          Install the tools that build and test the documentation site
+#   tests/packages.sh lint          Install clang-tidy, shellcheck, flake8 and mypy
 #   tests/packages.sh tidy          Install clang-tidy
 #   tests/packages.sh coverage      Install gcovr
 #   tests/packages.sh fuzz          Install Clang and libFuzzer
@@ -101,6 +102,8 @@ fail() {
   exit 2
 }
 
+set_names='build, test, integration, boot, cross, docs, lint, tidy, coverage or fuzz'
+
 wanted() {
   local set
   for set in "$@"; do
@@ -111,12 +114,11 @@ wanted() {
       coverage) printf '%s\n' gcovr ;;
       docs) printf '%s\n' mkdocs mkdocs-material nodejs ;;       # Node.js runs the site's search in its test
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
+      lint) printf '%s\n' clang-tidy-22 shellcheck flake8 mypy ;;
       tidy) printf '%s\n' clang-tidy-22 ;;
       integration) printf '%s\n' "${integration_set[@]}" ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *)
-        fail "unknown package set '$set'; expected build, test, integration, boot, cross, docs, tidy, coverage or fuzz"
-        ;;
+      *) fail "unknown package set '$set'; expected $set_names" ;;
     esac
   done
 }
@@ -179,7 +181,7 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "a package set is required: build, test, integration, boot, cross, docs, tidy, coverage or fuzz"
+  (($# > 0)) || fail "a package set is required: $set_names"
   local list name
   local -a missing=()
   list=$(wanted "$@")

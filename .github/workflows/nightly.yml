@@ -26,7 +26,7 @@ jobs:
       matrix:
         include:
           - name: Fast tests and sanitizers
-            command: .ci/run packages build fast asan posix posix_unit format docs
+            command: .ci/run packages build fast asan posix posix_unit format lint docs
           - name: Sweeps and packages
             command: tests/run.sh --sweep --release
           - name: Integration tests

@@ -9,3 +9,4 @@ herdc_test(lint/braces COMMAND Python3::Interpreter -m doctest ${CMAKE_CURRENT_S
 herdc_test(lint/ccache SET extended COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ccache.sh)
 herdc_test(lint/promises COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/promises.py)
 herdc_test(lint/style SET extended COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_style.py)
+herdc_test(lint/new_files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_new_files.py)

@@ -20,7 +20,7 @@ MAX_COLUMNS = 120
 SHELL_SUFFIXES = {".sh", ".bash", ".bats"}
 OTHER_SUFFIXES = {".py", ".cpp", ".h", ".cmake", ".jq", ".awk", ".pl"}
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
-GENERATED = re.compile(r"/(examples/[^/]+/generated|tests/golden/.+/expected|tests/fuzz/corpus|tests/unit/data)/")
+GENERATED = re.compile(r"/(examples/[^/]+/generated|tests/golden/.+/expected|tests/[^/]+/corpus|tests/unit/data)/")
 
 # The builtins that leave a function or a loop, and the project's functions that never return.
 LEAVING = re.compile(r"(return|exit|continue|break|die|fail|abort|skip|refuse|reject|finish|give_up|usage_error)\b")
