@@ -44,9 +44,6 @@ void report_missing_values(const model::Model& model, const FileSystem& project,
   const auto suggest_command = [&](const std::string& arguments, std::string_view effect) {
     warning.with_hint(fmt::format("`{}` {}", model::secret_command(arguments, model.environment), effect));
   };
-  // The library sets `old_file` in every project, including new ones.
-  const auto had_file = [](model::SecretView secret) { return secret.old_file() && !secret->library; };
-  if (std::ranges::any_of(missing, had_file)) suggest_command("import", "takes over the unencrypted files");
   if (std::ranges::any_of(missing, model::is_generated)) suggest_command("generate", "creates random values");
   const auto is_of_nomad = [&](model::SecretView secret) {
     return secret->library && secret->owner.valid() && topology::is_nomad(model[secret->owner]);

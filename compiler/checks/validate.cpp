@@ -490,9 +490,7 @@ void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
   for (const auto& entry : secret->fields) {
     namespace field = schema::field::secret;
     if (entry.field == field::mount_as || entry.field == field::owner || entry.field == field::mode) continue;
-    if (entry.field == field::old_file || (entry.field == field::generate && !model::is_generated(secret))) {
-      continue;
-    }
+    if (entry.field == field::generate && !model::is_generated(secret)) continue;
     sources.push_back(fmt::format("`{}`", schema::info(entry.field).name));
   }
   if (sources.size() > 1) {

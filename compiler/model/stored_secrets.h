@@ -40,6 +40,7 @@ inline std::string mixed_keys_hint(const std::string& environment) {
 
 /// The fix for two secrets files that have the same key.
 inline constexpr const char* shared_key_hint =
-    "delete the file that is a copy, and give its environment its own values with `herdc secret set NAME`";
+    "if you have written both files, follow \"Two secrets files with one key\" in docs/changelog.md, which "
+    "keeps all values; otherwise delete the copy, and set its values with `herdc secret set NAME`";
 
 }  // namespace herdc::model

@@ -13,6 +13,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"
+#include "compiler/pipeline/default_environment.h"
 #include "compiler/pipeline/registry.h"
 #include "compiler/pipeline/standard_pins.h"
 #include "compiler/pipeline/suppressions.h"
@@ -222,12 +223,14 @@ void emit(Cluster& cluster, const Run& run) {
 
 void conclude(Phase last, const Run& run) {
   auto& c = run.compilation;
+  check_default_environment(c, run.inputs.project, "generated", run.sink);
   drop_unselected(run.inputs.selected, run.sink);
   report_unknown_codes(c.sources, run.sink);
   if (last <= Phase::graph || run.sink.has_errors()) return;
   c.session->report_unused_names();
   report_unused_suppressions(c.sources, run.sink);
   drop_outdated_builds(c);
+  record_default_beside_debian_12(c);
 }
 
 }  // namespace herdc::pipeline

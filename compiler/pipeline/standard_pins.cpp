@@ -1,15 +1,47 @@
 #include "compiler/pipeline/standard_pins.h"
 
+#include <algorithm>
+
+#include "compiler/frontend/lower/session.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::pipeline {
+namespace {
+
+/// Returns whether the tag of `image` is written in a source file, and thus independent of `debian_tag`.
+bool has_literal_tag(const image::ThirdPartyImage& image, const model::Model& model,
+                     const SourceMap& sources) {
+  const auto span = image.base.valid() ? model::BaseView(model[image.base]).tag().span() : image.span;
+  if (!span.known() || sources[span.file].path == lock_file) return false;
+  return sources[span.file].text.substr(span.begin, span.end - span.begin).find(image.name.tag) !=
+         std::string::npos;
+}
+
+/// Returns whether the project uses `sema::unrecorded_debian_base`, but not because of its `debian_tag`.
+bool uses_debian_12_on_its_own(const Compilation& c) {
+  bool is_used = false;
+  for (const auto& cluster : c.clusters) {
+    for (const auto& image : cluster.third_party) {
+      if (image.name.text() != sema::unrecorded_debian_base) continue;
+      const auto tag = model::ClusterView(cluster.model[cluster.model.cluster]).debian_tag();
+      if (tag == image.name.tag && (tag.is_set() || !has_literal_tag(image, cluster.model, c.sources))) {
+        return false;
+      }
+      is_used = true;
+    }
+  }
+  return is_used;
+}
+
+}  // namespace
 
 void use_locked_debian_tag(Compilation& c) {
-  const auto& tag = c.lock.debian_tag;
+  const auto tag = sema::locked_debian_tag(c.lock);
   if (tag.empty()) return;
   const auto file = *c.sources.find(lock_file);
-  const auto literal = json::quoted(tag);
+  const auto literal = json::quoted(c.lock.debian_tag.empty() ? sema::unrecorded_debian_base : tag);
   Span span{file, 0, 0};
   if (const auto at = c.sources[file].text.find(literal); at != std::string::npos) {
     span.begin = static_cast<std::uint32_t>(at);
@@ -34,6 +66,16 @@ void record_standard_pins(const model::Model& model, const std::vector<image::Th
 
     const auto tag = model::ClusterView(model[model.cluster]).debian_tag();
     if (!tag.is_set() && tag == image.name.tag) lock.debian_tag = *tag;
+  }
+}
+
+void record_default_beside_debian_12(Compilation& c) {
+  if (!c.lock.debian_tag.empty() || !c.lowered.lock.bases.contains(sema::unrecorded_debian_base)) return;
+  // Another environment may depend on a pin that was already there, and this compilation cannot tell.
+  const bool has_other_environments = c.session->evaluator().symbols().project->environments.size() > 1;
+  const bool is_new_pin = !c.lock.bases.contains(sema::unrecorded_debian_base);
+  if (has_other_environments ? is_new_pin : uses_debian_12_on_its_own(c)) {
+    c.lowered.lock.debian_tag = trim(schema::info(schema::field::cluster::debian_tag).fallback, "\"");
   }
 }
 

@@ -8,7 +8,7 @@
 /// compile offline. Its first build copies them into its herd.lock, so that a later herdc does not move them.
 namespace herdc::pipeline {
 
-/// Makes the tag that herd.lock has recorded, if any, the default of `debian_tag`. Call it before lowering.
+/// Makes `sema::locked_debian_tag`, if there is one, the default of `debian_tag`. Call it before lowering.
 void use_locked_debian_tag(Compilation& compilation);
 
 /// Adds the digests that the standard library ships to `model`, except for the tags that herd.lock pins.
@@ -18,5 +18,9 @@ void add_standard_pins(const FileSystem& standard, model::Model& model);
 /// `images` are the third-party images of `model`.
 void record_standard_pins(const model::Model& model, const std::vector<image::ThirdPartyImage>& images,
                           sema::Lock& lock);
+
+/// Records today's default tag in the new lock if its pin of Debian 12 is for something else, such as Mesos.
+/// Otherwise, `sema::locked_debian_tag` would take that pin for the default. Call it after all clusters.
+void record_default_beside_debian_12(Compilation& compilation);
 
 }  // namespace herdc::pipeline

@@ -68,7 +68,6 @@ create_value() { # NAME COMMAND...
 create_authority() {
   local role key certificate
   is_missing ca || return 0
-  [[ ! -e secrets/$service/ca.pem ]] || die 2 "secrets/$service has keys; take them over with: herdc secret import"
   for role in server client reader; do
     is_missing "$role-tls" || die 2 "$service-$role-tls has a value, but $service-ca has none; restore it from git"
   done

@@ -2,7 +2,7 @@
 import json
 import xml.etree.ElementTree as xml
 
-from herdc import BASES, Case, main
+from herdc import BASES, DEBIAN_TAG, Case, main
 
 DEBIAN = "docker.io/library/debian:bookworm-20260824-slim"
 GOLANG, TOOLS, PET = "docker.io/library/golang:1.22", "ghcr.io/acme/tools:2", "quay.io/x/exporter:1"
@@ -43,7 +43,8 @@ class Lineage(Case):
         super().setUp()
         verdicts = {f"{name.rsplit(':', 1)[0]}@{DIGESTS[name]}": {"linux/amd64": {"verdict": verdict, "settings": {}}}
                     for name, verdict in ((GOLANG, "dockerfile"), (TOOLS, "dockerfile"), (PET, "other-builder"))}
-        self.write("herd.lock", json.dumps({"bases": DIGESTS, "verdicts": verdicts, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": DIGESTS, "debian_tag": DEBIAN_TAG, "verdicts": verdicts,
+                                            "version": 1}))
         self.write("shop/Dockerfile", DOCKERFILE)
         self.cluster(more=PROJECT)
 

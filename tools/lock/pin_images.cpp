@@ -307,7 +307,8 @@ void prune_pins(const std::vector<ThirdPartyImage>& images, const Settings& sett
   std::erase_if(lock.bases, is_unused);
   std::erase_if(lock.verdicts, is_unused);
   const auto has_default_tag = [&](const auto& use) { return use.name.tag == lock.debian_tag; };
-  if (std::ranges::none_of(images, has_default_tag)) lock.debian_tag.clear();
+  const bool would_imply_a_tag = lock.bases.contains(sema::unrecorded_debian_base);
+  if (std::ranges::none_of(images, has_default_tag) && !would_imply_a_tag) lock.debian_tag.clear();
 }
 
 }  // namespace herdc::pin

@@ -6,7 +6,9 @@
 
 #include "compiler/images/source_context.h"
 #include "compiler/model/jobs.h"
+#include "compiler/pipeline/default_environment.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/git.h"
 
 namespace herdc::tools {
@@ -44,6 +46,15 @@ Status preview_all(const Project& project, const pipeline::Compilation& c, const
     }
   }
   return success();
+}
+
+/// Reports what the earlier output in `directory` has to keep, but the compilation has changed.
+void compare_with_earlier_output(CompiledProject& run, const std::string& directory) {
+  const auto& c = run.compilation;
+  for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
+  // The compiler has looked only in generated/, which `--output` replaces.
+  const auto files = platform::DiskFileSystem::open(directory);
+  if (files && !run.sink.has_errors()) pipeline::check_default_environment(c, *files, "", run.sink);
 }
 
 /// Lists the images whose build in herd.lock does not match their source.
@@ -148,15 +159,14 @@ void report_wrong_modes(const std::vector<std::string>& wrong, const std::string
 }
 
 Status check_generated(const Project& project, CompiledProject& run, const std::string& directory) {
-  const auto& c = run.compilation;
-  for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
-  return run.sink.has_errors() ? success() : preview_all(project, c, directory, run.sink);
+  compare_with_earlier_output(run, directory);
+  return run.sink.has_errors() ? success() : preview_all(project, run.compilation, directory, run.sink);
 }
 
 Result<TreeOutcomes> write_generated(const Project& project, CompiledProject& run,
                                      const std::string& directory) {
   const auto& c = run.compilation;
-  for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
+  compare_with_earlier_output(run, directory);
   const bool lock_changed = !(c.lock == c.lowered.lock);
   if (!run.sink.has_errors() && (lock_changed || c.clusters.size() > 1)) {
     if (const auto preview = preview_all(project, c, directory, run.sink); !preview) return preview.failure();

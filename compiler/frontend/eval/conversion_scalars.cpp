@@ -246,7 +246,8 @@ EvalResult Conversion::report_wrong_string(const std::string& text, Scalar scala
           .with_hint(literal_suggestion(text, scalar));
   if (name_ == "generate" && frame_.instance.valid() &&
       ev_.instance(frame_.instance).kind() == schema::BlockType::secret) {
-    diagnostic.with_hint(R"(to import the value of a file, write `generate = true, old_file = "FILE"`)");
+    diagnostic.with_hint(
+        "write `generate = true`; `herdc secret set NAME < FILE` stores the value of a file");
   }
   return std::nullopt;
 }

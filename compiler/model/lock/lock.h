@@ -49,6 +49,17 @@ struct Lock {
   const model::Ordinals* find(const std::string& tree, const std::string& service) const;
 };
 
+/// The default `debian_tag` of herdc 1.0.0 at 5edef2a67, whose locks have its pin but do not record the tag.
+inline constexpr const char* unrecorded_debian_tag = "bookworm-20260824-slim";
+inline const std::string unrecorded_debian_base =
+    std::string("docker.io/library/debian:") + unrecorded_debian_tag;
+
+/// Returns the default of `debian_tag` that `lock` records or implies, or "" if it leaves that to herdc.
+inline std::string locked_debian_tag(const Lock& lock) {
+  const bool is_implied = lock.debian_tag.empty() && lock.bases.contains(unrecorded_debian_base);
+  return is_implied ? unrecorded_debian_tag : lock.debian_tag;
+}
+
 /// Returns whether `text` is "sha256:" followed by 64 lowercase hexadecimal digits.
 bool is_digest(std::string_view text);
 

@@ -167,7 +167,7 @@ constexpr auto foreign_fields = std::to_array<ForeignField>({
      .advice = "remove it; the `mounts` of a service or an app say where and how it is mounted"},
     {.owners = "secret", .names = "env environment", .path = "from_env"},
     {.owners = "secret",
-     .names = "value",
+     .names = "value old_file",
      .advice = "remove it, and store the value with `herdc secret set`"},
     {.owners = "proxy",
      .names = "routes frontend backend to",

@@ -1,7 +1,7 @@
 """Each cluster has its own generated directory and herd.lock entries. Either all are written or none is."""
 import json
 
-from herdc import BASES, Case, main
+from herdc import BASES, DEBIAN_TAG, Case, main
 
 TWO = """\
 component cluster site {
@@ -18,7 +18,7 @@ cluster west from site { domain = "west.example.com", other = east }
 class Clusters(Case):
     def setUp(self):
         super().setUp()
-        self.write("herd.lock", json.dumps({"bases": BASES, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 1}))
         self.write("cluster.herd", TWO)
 
     def script(self, tree):

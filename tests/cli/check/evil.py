@@ -10,7 +10,7 @@ import sys
 import time
 import unittest
 
-from herdc import BASES, ROOT, Case, main, reference
+from herdc import BASES, DEBIAN_TAG, ROOT, Case, main, reference
 
 sys.path.insert(0, str(ROOT / "tests/harness/python"))
 from hostile_strings import evil_rows, literal  # noqa: E402
@@ -131,7 +131,7 @@ ROWS = list(evil_rows(ROOT / "tests/harness/strings/evil.tsv"))
 class Evil(Case):
     def setUp(self):
         super().setUp()
-        self.bases = json.dumps({"bases": BASES, "version": 1}, indent=2, sort_keys=True) + "\n"
+        self.bases = json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 1}, indent=2) + "\n"
         self.write("herd.lock", self.bases)
 
     def run_herdc(self, source, *words):

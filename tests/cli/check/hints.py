@@ -126,12 +126,6 @@ class Hints(Case):
                     for result in results:
                         self.assertEqual([found["message"] for found in self.errors(result)], [], error["help"])
 
-    def test_a_file_in_generate_leads_to_old_file(self):
-        error, = self.errors(CLUSTER + 'secret it { generate = "keys/it" }')
-        code = re.search("`(.*?)`", error["help"][0])[1]
-        self.assertIn("old_file", code)
-        self.assertEqual(self.errors(CLUSTER + f"secret it {{ {code} }}"), [])
-
     def test_a_field_that_cannot_take_the_value_is_no_fix(self):
         for item in "memroy = 2", 'Ports = ["80:80"]', 'ram = 1GiB, memory = 1GiB', "cap_add = 1":
             with self.subTest(item):

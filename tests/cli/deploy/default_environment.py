@@ -67,6 +67,47 @@ class Deployed(History):
         self.run_command("check")
 
 
+class EarlierNames(History):
+    """5edef2a67 treated `default` like any other environment. tests/upgrade takes the upgrade step."""
+
+    def setUp(self):
+        super().setUp()
+        self.source(more=SOURCE + ENVIRONMENTS)
+        self.git("init")
+        self.run_command("build")
+        self.commit("first")
+
+    def assert_needs_the_step(self):
+        self.git("add", "--all")
+        before = self.git("status", "--short")
+        for words in (["check"], ["check", "--staged"], ["build"], ["plan"], ["deploy", "--yes"],
+                      ["secret", "generate", "token"]):
+            result = self.herdc(*words, **self.variables)
+            self.assertNotEqual(result.code, 0, words)
+            self.assertIn("HERD2051", result.err, words)
+            self.assertIn("`demo-default_rows`", result.err, words)
+            self.assertNotIn("herdc secret generate", result.err, words)
+        self.assertEqual((self.git("status", "--short"), self.calls()), (before, []))
+        self.run_command("build", "--env=staging")
+
+    def test_the_earlier_secrets_file(self):
+        self.write("herd.secrets.default.yml", "herd_secrets:\n")
+        self.assert_needs_the_step()
+
+    def test_the_earlier_generated_directory(self):
+        self.git("mv", "generated/demo", "generated/demo-default")
+        self.assert_needs_the_step()
+
+    def test_another_output_directory(self):
+        self.write("out/demo-default/herd.manifest.json", "{}")
+        self.assertIn("HERD2051", self.run_command("build", "--output=out", code=1).err)
+
+    def test_a_cluster_with_the_earlier_name_is_no_reason(self):
+        self.write("cluster.herd", "cluster demo {}\ncluster demo-default {}\nenvironment default {}\n")
+        for _ in range(2):
+            self.run_command("build", "--output=out")
+
+
 class Retired(History):
     def retire(self, name, environments=ENVIRONMENTS):
         self.source(more=environments)

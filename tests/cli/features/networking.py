@@ -4,7 +4,7 @@ import re
 import shutil
 from pathlib import Path
 
-from herdc import BASES, Case, main
+from herdc import BASES, DEBIAN_TAG, Case, main
 from plan.changes import Plan
 
 CLUSTER = """\
@@ -42,7 +42,8 @@ class ServerNames(Case):
 
     def build(self, route):
         self.write("cluster.herd", self.SOURCE.replace("ROUTE", route))
-        lock = {"addresses": {"door.example.net": "203.0.113.1"}, "bases": BASES, "version": 1}
+        lock = {"addresses": {"door.example.net": "203.0.113.1"}, "bases": BASES, "debian_tag": DEBIAN_TAG,
+                "version": 1}
         self.write("herd.lock", json.dumps(lock))
         return self.herdc("build")
 

@@ -53,12 +53,6 @@ class Nomad(Plan):
             self.assertTrue(self.verifies(name, "-purpose", "sslclient"), name)
             self.assertEqual(self.verifies(name, *as_server), name == "server-tls", name)
 
-    def test_unencrypted_keys_are_taken_over(self):
-        self.write("secrets/nomad/ca.pem", "two\nlines\n")
-        self.assertEqual(self.keys(status=2), {})
-        self.herdc("secret", "import")
-        self.assertEqual(self.herdc("secret", "get", "nomad-ca").out, "two\nlines\n")
-
     def test_renewal_keeps_the_authority(self):
         self.keys("--renew", status=2)
         first = self.keys()

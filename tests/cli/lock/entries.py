@@ -4,6 +4,13 @@ import re
 
 from herdc import BASES, DEBIAN_TAG, ROOT, Case, main
 
+BOOKWORM = "bookworm-20260824-slim"
+OWN_BOOKWORM = f"""\
+base old {{ repository = "docker.io/library/debian", tag = "{BOOKWORM}" }}
+image own {{ base = old }}
+"""
+OWN_TRIXIE = OWN_BOOKWORM.replace(BOOKWORM, DEBIAN_TAG)
+
 
 class ProjectId(Case):
     def after(self, *words):
@@ -285,6 +292,46 @@ class StandardPins(Case):
             self.write("herd.lock", json.dumps({"version": 1, "debian_tag": tag, "bases": {self.DEBIAN + tag: digest}}))
             self.assertEqual(self.base(), f"docker.io/debian:{tag}@{digest}")
             self.assertEqual(self.locked()["debian_tag"], tag)
+
+    def unrecorded_lock(self, *tags):
+        """Writes a lock as 5edef2a67 did, which has no `debian_tag`."""
+        bases = {self.DEBIAN + tag: BASES[self.DEBIAN + tag] for tag in tags}
+        self.write("herd.lock", json.dumps({"version": 1, "bases": bases}))
+
+    def test_a_pin_of_debian_12_keeps_its_release(self):
+        for more, tags in ("", [BOOKWORM]), (OWN_BOOKWORM, [BOOKWORM]), (OWN_TRIXIE, [BOOKWORM, DEBIAN_TAG]):
+            for first in "build", "lock":
+                with self.subTest(more=more, first=first):
+                    self.write("cluster.herd", self.SOURCE + more)
+                    self.unrecorded_lock(*tags)
+                    for command in first, "lock", "build":
+                        self.assert_ran(self.herdc(command))
+                        self.assertEqual(self.locked()["debian_tag"], BOOKWORM)
+                    self.assertIn(BOOKWORM, self.base())
+
+    def test_an_environment_with_its_own_tag_does_not_move_the_others(self):
+        staging = f'environment staging {{ change demo {{ debian_tag = "{DEBIAN_TAG}" }} }}\n'
+        self.write("cluster.herd", self.SOURCE + OWN_BOOKWORM + staging + "environment default {}\n")
+        self.unrecorded_lock(BOOKWORM, DEBIAN_TAG)
+        self.assertIn(BOOKWORM, self.base())
+
+    def test_a_pin_of_debian_12_for_another_image_is_no_default(self):
+        environments = "environment default {}\nenvironment staging {}\n"
+        for more, tags in ("", []), ("", [BOOKWORM]), (environments, []):
+            with self.subTest(more=more, tags=tags):
+                self.write("cluster.herd", "cluster demo {}\n" + OWN_BOOKWORM + more)
+                self.unrecorded_lock(*tags)
+                self.assert_code(self.herdc("build"), 0)
+                self.assert_ran(self.herdc("lock"))
+                self.write("cluster.herd", self.SOURCE + OWN_BOOKWORM + more)
+                self.assertIn(DEBIAN_TAG, self.base())
+
+    def test_a_tag_that_repeats_the_default_can_be_removed(self):
+        self.write("cluster.herd", self.SOURCE.replace("{}", f'{{ debian_tag = "{DEBIAN_TAG}" }}') + OWN_BOOKWORM)
+        self.unrecorded_lock(BOOKWORM, DEBIAN_TAG)
+        self.base()
+        self.write("cluster.herd", self.SOURCE + OWN_BOOKWORM)
+        self.assertIn(DEBIAN_TAG, self.base())
 
     def test_the_source_overrides_the_recorded_tag(self):
         self.write("cluster.herd", self.SOURCE.replace("{}", '{ debian_tag = "bookworm-20260824-slim" }'))

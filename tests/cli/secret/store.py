@@ -158,6 +158,7 @@ class Values(Project):
 
     def test_links_are_not_followed(self):
         target = self.write(f"{self.state}/elsewhere", "# empty\n")
+        self.source(more=SOURCE + 'secret printed { command = ["cat", "secrets/token"] }\n')
         (self.directory / "secrets").mkdir()
         (self.directory / "secrets/token").symlink_to(target)
         self.secret("import", code=2)
@@ -284,21 +285,6 @@ class Changes(Project):
         self.write(FILE, text + "# a comment\n")
         self.assertNotIn(FILE, self.run_command("plan").out)
 
-    def test_an_ignored_file_neither_supplies_nor_loses_a_value(self):
-        self.source(more=SOURCE.replace("true", 'true, old_file = "secrets/password"'))
-        self.write("secrets/.gitignore", "*\n")
-        self.write("secrets/password", "outdated\n")
-        self.fill()
-        self.secret("import")
-        self.deploy()
-        self.assertEqual(self.delivered("password"), {b"first"})
-
-        self.commit()
-        self.shell("git switch -qc other; git add --force secrets/password; git commit -qm add; git switch -q -")
-        self.assertFalse((self.directory / "secrets/password").exists())
-        self.deploy()
-        self.assertEqual(self.delivered("password"), {b"first"})
-
     def test_a_rollback_uses_the_present_values(self):
         self.fill()
         self.deploy()
@@ -353,8 +339,7 @@ class Environments(Project):
 
     def setUp(self):
         super().setUp()
-        text = self.text("cluster.herd").replace("true", 'true, old_file = "secrets/password"')
-        text = text.replace("{}", "{ generate = true }")
+        text = self.text("cluster.herd").replace("{}", "{ generate = true }")
         text = text.replace('"10.0.', r'"10.\(net).').replace("edge1", r"edge\(net)")
         self.write("cluster.herd", text + "param net : int\nenvironment production { net = 0 }\n"
                                           "environment staging { net = 1 }\n")
@@ -404,6 +389,13 @@ class Environments(Project):
         self.write(self.STAGING, production.replace(key_label(production), key_label(staging)))
         self.assert_staging_is_refused("the same key", *passwords, code=1)
 
+    def test_a_shared_key_leads_to_the_upgrade_step(self):
+        self.write(self.STAGING, self.generate_both()[0])
+        step = '"Two secrets files with one key" in docs/changelog.md'
+        self.assertIn(step, self.run_command("check", code=1).err)
+        for name in "production", "staging":
+            self.assertIn(step, self.secret("get", "token", f"--env={name}", code=2).err)
+
     def test_the_error_cannot_be_suppressed(self):
         self.write(self.STAGING, self.generate_both()[0])
         self.replace("cluster demo {", 'cluster demo { allow HERD4218 because "it is only staging"\n')
@@ -411,7 +403,7 @@ class Environments(Project):
 
     def test_an_import_warns_about_a_shared_value(self):
         self.write("secrets/password", "shared\n")
-        self.assertIn("herdc secret import", self.secret("generate", "--env=production", code=2).err)
+        self.replace("password { generate = true }", 'password { command = ["cat", "secrets/password"] }')
         for words in ["--env=production"], []:
             self.assertIn("production and staging share the value of `password`", self.secret("import", *words).err)
         self.assertEqual(self.get("password", "--env=staging"), b"shared")

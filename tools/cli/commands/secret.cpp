@@ -40,22 +40,19 @@ std::string_view source_field_of(model::SecretView secret) {
   return schema::info(field::marathon).name;
 }
 
-/// Returns the unencrypted file of the project that has the value of `secret`, or "".
-std::string find_old_file(model::SecretView secret, const Project& project) {
-  std::string path;
-  if (model::is_stored(secret)) {
-    path = secret.old_file().value_or("secrets/" + secret->name);
-  } else if (const auto words = secret.command().to_vector(); words.size() == 2 && words.front() == "cat") {
-    path = words.back();
+/// Returns the unencrypted file of the project that the `command` of `secret` prints, or "".
+std::string find_printed_file(model::SecretView secret, const Project& project) {
+  const auto words = secret.command().to_vector();
+  if (words.size() != 2 || words.front() != "cat" || words.back().empty() || words.back().starts_with('/')) {
+    return "";
   }
-  if (path.empty() || path.starts_with('/')) return "";
-  path = normalize_path(path);
+  const auto path = normalize_path(words.back());
   const auto kind = project.files->status(path).kind;
   return kind == FileKind::missing || kind == FileKind::directory ? "" : path;
 }
 
 /// Returns the value that deployments have taken from that file.
-Result<std::string> read_old_file(const std::string& path, const Project& project) {
+Result<std::string> read_printed_file(const std::string& path, const Project& project) {
   const auto bytes = project.files->read(path, model::max_secrets_file_bytes);
   if (!bytes) return bytes;
   auto value = remote::without_line_end(*bytes);
@@ -162,11 +159,6 @@ class SecretActions {
         return Failure{
             fmt::format("`{}` already has a value; `{}` replaces it", name, command("set " + name))};
       }
-      if (const auto file = find_old_file(secret, project_); !file.empty()) {
-        return Failure{
-            fmt::format("`{}` has a value in {}; run `{}` to take it over, or `{}` for another one", name,
-                        file, command("import"), command("set " + name))};
-      }
       missing.insert(name);
     }
     if (missing.empty()) {
@@ -213,13 +205,13 @@ class SecretActions {
     auto store = open(SecretStore::Access::write);
     if (!store) return store.failure();
     for (const auto& [name, secret] : declared_) {
-      const auto file = find_old_file(secret, project_);
+      const auto file = find_printed_file(secret, project_);
       if (names_.empty() ? file.empty() : !is_named(name)) continue;
       if (store->contains(name)) {
         say(fmt::format("kept the value of {} in {}", name, store->path()));
         continue;
       }
-      const auto value = file.empty() ? read_source(secret) : read_old_file(file, project_);
+      const auto value = file.empty() ? read_source(secret) : read_printed_file(file, project_);
       if (!value) return value.failure();
       imported_[name] = *value;
     }
@@ -248,7 +240,7 @@ class SecretActions {
     if (!model::is_stored(secret)) {
       say(fmt::format("next: remove `{}` from the secret {}", source_field_of(secret), secret->path));
     }
-    if (const auto file = find_old_file(secret, project_); !file.empty()) {
+    if (const auto file = find_printed_file(secret, project_); !file.empty()) {
       say(fmt::format("next: delete {} once the values are committed and the key has a copy", file));
     }
   }
@@ -309,7 +301,7 @@ void warn_about_shared_values(const std::map<std::string, remote::Secrets>& impo
   for (std::size_t i = 0; i < all.runs.size(); ++i) {
     if (all.runs[i]->sink.has_blocking_errors()) continue;
     for (const auto& [name, secret] : declared_secrets(*all.runs[i])) {
-      const auto value = read_old_file(find_old_file(secret, project), project);
+      const auto value = read_printed_file(find_printed_file(secret, project), project);
       if (value && users.contains({name, *value})) users[{name, *value}].insert(all.environments[i]);
     }
   }

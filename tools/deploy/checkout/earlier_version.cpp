@@ -106,7 +106,7 @@ std::vector<sema::Lock> read_later_locks(const std::string& root, const std::str
 /// them, because a build must match its source.
 void add_missing_pins(sema::Lock later, sema::Lock& lock) {
   if (lock.project_id.empty()) lock.project_id = later.project_id;
-  if (lock.debian_tag.empty()) lock.debian_tag = later.debian_tag;
+  if (sema::locked_debian_tag(lock).empty()) lock.debian_tag = later.debian_tag;
   lock.bases.merge(later.bases);
   lock.verdicts.merge(later.verdicts);
   lock.debs.merge(later.debs);
