@@ -36,6 +36,6 @@ herdc_unit_tests(unit_commands herdc_cli output diagram tools lsp executor check
 set(cli_modules ${CMAKE_CURRENT_SOURCE_DIR}/cli/helpers:${CMAKE_CURRENT_SOURCE_DIR}/cli) # for PYTHONPATH
 
 foreach(topic support output blame integration golden diagnostics language cli lsp lint light scenarios fuzz
-              harness playbook runner runtime)
+              harness playbook runner runtime upgrade)
   add_subdirectory(${topic})
 endforeach()

@@ -19,7 +19,7 @@ STRING = re.compile(r'"((?:[^"\\\n]|\\.)*)"')
 
 def files(pattern):
     found = [path for top in ("tests", "examples", "stdlib") for path in sorted((ROOT / top).rglob(pattern))]
-    return [path for path in found if path.is_file()]
+    return [path for path in found if path.is_file() and not path.is_relative_to(ROOT / "tests/upgrade")]
 
 
 def literals(pattern, word=""):

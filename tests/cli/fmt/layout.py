@@ -13,7 +13,8 @@ NICE = 'volume data { host_path = "/srv/data" }\n'
 
 def repository_files():
     listed = subprocess.run(["git", "ls-files", "*.herd"], cwd=ROOT, capture_output=True, text=True).stdout.split()
-    return [ROOT / path for path in listed] or sorted(ROOT.glob("[!b]*/**/*.herd"))
+    paths = [ROOT / path for path in listed] or sorted(ROOT.glob("[!b]*/**/*.herd"))
+    return [path for path in paths if not path.is_relative_to(ROOT / "tests/upgrade/corpus")]  # of earlier versions
 
 
 class Form(Case):

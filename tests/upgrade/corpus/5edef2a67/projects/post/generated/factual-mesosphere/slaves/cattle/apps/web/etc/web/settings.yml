@@ -1,0 +1,1 @@
+site: web.prod.example.com
