@@ -47,7 +47,8 @@ add_rows() { sql "INSERT INTO notes SELECT generate_series($1, $2)"; } # FIRST L
 # `notes`, and only the WAL has row 101.
 deploy_release() {
   HERDC=$released_herdc start_light_hosts ops100
-  # The proxy of 5edef2a67 starts only after its lookups have ended, so they must be refused, and not time out.
+  # The proxy starts before `web`, so Docker forwards the query for that name to a DNS server, which must answer.
+  start dns python3 "$harness/python/debian_mirror.py" "$switch" "$network.1"
   write_file ops100 /etc/resolv.conf <<<"nameserver $network.1"
   on workstation git init --quiet
   expect 0 workstation herdc build
