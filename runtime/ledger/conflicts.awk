@@ -1,23 +1,37 @@
 # The rule of the ledger: a key that is in both ledgers keeps each of its values, unless something excuses it. This is
-# the twin of compiler/model/topology/ledger/conflicts.cpp, and docs/reference/ledger.md describes the entries.
+# the twin of compiler/model/ledger/conflicts.cpp, and docs/reference/ledger.md describes the entries.
 #
-#   LC_ALL=C awk -f conflicts.awk OLD_FILE NEW_FILE [NAME...]
+#   LC_ALL=C awk [-v explain=1] -f conflicts.awk OLD_FILE NEW_FILE [NAME...]
 #
 # Prints the entries of the old ledger that are conflicts, in any order. The NAMEs are those of --allow-data-change.
-# Without arguments, it only provides its functions to a further program.
+# With `explain`, it prints these lines instead, with two tabs between their parts:
+#
+#   renamed OLD NEW                       an entry of the old ledger, and how the new one should have it
+#   conflict LOST EXPECTED ACTUAL NAME    the same for a conflict, what the new one has instead, and the NAME for it
 #
 # An entry is its line, and a ledger is the set of its entries. The functions compare `before` with `after`.
 
-BEGIN {
-  if (ARGC > 1) exit print_conflicts()
-}
+BEGIN { exit print_conflicts() }
 
 function print_conflicts(    i, expected) {
   if (!read_ledger(ARGV[1], before) || !read_ledger(ARGV[2], after)) return 2
   for (i = 3; i < ARGC; i++) changeable[ARGV[i]] = 1
   find_conflicts()
-  for (expected in lost_as) print lost_as[expected]
+  if (explain) print_explanation()
+  else for (expected in lost_as) print lost_as[expected]
   return 0
+}
+
+function print_explanation(    entry, lost, actual) {
+  OFS = "\t\t"
+  for (entry in before) {
+    if (follow(entry) != entry) print "renamed", entry, follow(entry)
+  }
+  for (entry in lost_as) {
+    lost = lost_as[entry]
+    actual = actual_for[entry]
+    print "conflict", lost, entry, actual, option_for(lost, actual)
+  }
 }
 
 # --- Entries ---

@@ -1,6 +1,6 @@
 """Tests which changes the playbook refuses, and which record it writes.
 
-`cli/deploy/ledger_ways` gives real sources to the scripts of the role, and `light/playbook` covers the reports of
+`cli/deploy/ledger_ways` gives real sources to the same code, and `light/playbook` covers the reports of
 real hosts.
 """
 import base64

@@ -1,14 +1,17 @@
 """Tests that the hook, `herdc deploy` and the playbook give the same verdict on an edit, whichever way made the last
 deployment, and that the two ways of deploying write the same record.
-
-The generated files/record.sh stands for the playbook. `playbook/refusals` tests how the role calls it.
 """
 import base64
 import shutil
-import subprocess
+import sys
+import tempfile
+from pathlib import Path
 
 from fake_hosts import History
-from herdc import main
+from herdc import ROOT, main
+
+sys.path.append(str(ROOT / "tests/playbook"))
+from situation import Cluster, Refusal, Run, Settings, conclude, control, host, plans, report
 
 SMALL = "image = debian, memory = 64MiB, cpus = 0.1"
 HOSTS = {"ops1": "10.0.0.1", "ops2": "10.0.0.2", "edge1.example.org": "10.0.1.1"}
@@ -48,46 +51,46 @@ service db from std.postgres.server {
 
 
 class Playbook:
-    """Does to the fake hosts what the role does with the results of record.sh."""
+    """Calls the operations `accept` and `conclude` of the role's control module, with the answers of the fake hosts."""
 
     def __init__(self, case):
         self.tree = case.directory / "generated/demo"
-        self.disks = {host: case.state / "hosts" / address for host, address in HOSTS.items()}
-        self.entries = [line for path in self.tree.glob("ledger/*") for line in path.read_text().splitlines()]
-        rows = [line.split("\t") for line in self.entries if not line.startswith("#")]
-        self.services = [(row[0], row[3]) for row in rows if row[1] == "host"]
-        self.apps = [(row[0], "ops1") for row in rows if row[1:3] == ["workload", "app"]]
+        self.disks = {name: case.state / "hosts" / address for name, address in HOSTS.items()}
+        self.state = Run(Cluster(self.tree), Settings(str(self.tree), list(HOSTS)))
+        self.state.has_checked_ancestry = True
+        with tempfile.TemporaryDirectory() as directory:
+            plans.plan_arrival(self.state, Path(directory))
+        self.state.examined = {name: self.examine(disk) for name, disk in self.disks.items()}
 
-    def facts(self):
-        for host, disk in self.disks.items():
-            yield from (["host", host], ["keeper", host], ["secrets", host])
-            if (disk / "record").exists():
-                yield ["record", host, base64.b64encode((disk / "record").read_bytes()).decode()]
-            yield from (["container", host, path.name] for path in disk.glob("running/*"))
-        yield from ([kind, *place] for kind in ("selected", "pending", "done") for place in self.services + self.apps)
-        yield from (["entry", line] for line in self.entries)
-        yield ["complete"]
-
-    def call(self, operation):
-        return subprocess.run(["bash", self.tree / "ansible/roles/herd/files/record.sh", operation], check=True,
-                              input="".join("\t".join(fact) + "\n" for fact in self.facts()), text=True,
-                              stdout=subprocess.PIPE).stdout
+    def examine(self, disk):
+        record = (disk / "record").read_bytes() if (disk / "record").exists() else b""
+        containers = [report("container", path.name, service=path.name) for path in disk.glob("running/*")]
+        return host(*containers, record=base64.b64encode(record).decode())
 
     def check(self):
         """Returns the refusals."""
-        return "".join(line for line in self.call("check").splitlines(True) if line.startswith("refusal "))
+        try:
+            control.accept(self.state, [])
+        except Refusal as refusal:
+            return "\n".join(refusal.args)
+        return ""
 
     def run(self):
         """Returns the refusals."""
         if refusals := self.check():
             return refusals
-        hosts, _, record = self.call("finish").partition("\n")
         for disk in self.disks.values():
             (disk / "running").mkdir(parents=True, exist_ok=True)
-        for service, host in self.services:
-            shutil.copy(self.tree / f"core/{service}.sh", self.disks[host] / "running" / service)
-        for host in hosts.split():
-            (self.disks[host] / "record").write_text(record)
+        for copy in self.state.removals:
+            (self.disks[copy.host] / "running" / copy.name).unlink()
+        for step in self.state.steps:
+            if step.resource.kind == "service":
+                shutil.copy(self.tree / f"core/{step.name}.sh", self.disks[step.host] / "running" / step.name)
+        conclude(self.state, *({"item": step.host, "operation": "judge", "done": step.resource.workloads or [step.name]}
+                               for step in self.state.steps))
+        for name, disk in self.disks.items():
+            if record := self.state.plans[name]["record"]:
+                (disk / "record").write_bytes(base64.b64decode(record))
         return ""
 
 
@@ -111,9 +114,9 @@ class Ways(History):
                         {"kind": "app", "resource": "shop", "scheduler": "nomad", "health": "healthy"})
 
     def records(self):
-        """Leaves out the serial, and the secrets, which `Playbook` does not know."""
+        """Leaves out the serial."""
         texts = [(self.state / "hosts" / address / "record").read_text() for address in HOSTS.values()]
-        return [[line for line in text.splitlines()[1:] if "\tsecrets" not in line] for text in texts]
+        return [text.splitlines()[1:] for text in texts]
 
     def commit(self):
         self.git("add", "--all")

@@ -2,7 +2,7 @@
 
 #include "tools/deploy/planner/scope.h"
 
-/// The deployment record, in which the hosts keep the ledger that was deployed. The playbook's record.awk is
+/// The deployment record, in which the hosts keep the ledger that was deployed. The playbook's record.py is
 /// its twin, and docs/contributing/internal_formats.md has the format.
 namespace herdc::deploy {
 

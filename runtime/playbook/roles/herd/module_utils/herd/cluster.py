@@ -9,15 +9,11 @@ import re
 import tarfile
 from pathlib import Path
 
+from .ledger import Entry, Ledger
+
 
 class Refusal(Exception):
     """Ends a run before it has changed a host. Each argument is one line for the user."""
-
-
-def split_entry(line):
-    """Returns the seven columns of a line of the ledger."""
-    columns = ["" if column == "-" else column for column in line.split("\t")]
-    return columns + [""] * (7 - len(columns))
 
 
 @dataclasses.dataclass
@@ -66,9 +62,8 @@ class Cluster:
         self.manifest = {path: entry for files in owners.values() for path, entry in files.items()}
         self.facts = json.loads(self.read("ansible/cluster.json"))
         self.name = self.facts["name"]
-        self.ledger = [line for path in self.paths_below(["ledger"]) for line in self.read(path).decode().split("\n")
-                       if line and not line.startswith("#")]
-        self.entries = [split_entry(line) for line in self.ledger]
+        lines = (line for path in self.paths_below(["ledger"]) for line in self.read(path).decode().split("\n"))
+        self.ledger = Ledger(Entry.parse(line) for line in lines if line and not line.startswith("#"))
 
         parts = [json.loads(self.read(path)) for path in self.paths_below(["ansible/cluster.d"])]
         part_of = {part["resources"][0]["name"]: part for part in parts}

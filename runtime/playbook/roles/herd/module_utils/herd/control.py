@@ -17,8 +17,11 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from . import plans, record, refusals
+from . import plans, refusals
+from .ancestry import check_ancestry
 from .cluster import Cluster, Refusal
+from .ledger_guards import check_ledger
+from .record_store import RecordStore
 from .removals import plan_removals
 from .reports import Report, parse_reports, printable
 from .run import Examination, Run, Settings
@@ -113,7 +116,7 @@ def admit(run, answers):
         return {}
 
     if cluster.machines:
-        run.revision = record.check_ancestry(run, list(revisions.values()))
+        run.revision = check_ancestry(run, list(revisions.values()))
     run.examined.update({host: Examination() for host in run.selected if host not in cluster.machines})
     for host in lacking_python:
         run.notes.append(f"{host} has no Python yet, so this dry run assumes that it needs everything.")
@@ -155,7 +158,7 @@ def accept(run, answers):
         return {}
 
     run.steps = find_steps(run)
-    problems = record.check_ledger(run)
+    problems = check_ledger(run)
     problems += refusals.find_unsafe_changes(run)
     problems += plan_removals(run)
     if problems:
@@ -241,7 +244,7 @@ def conclude(run, answers):
         if answer["operation"] not in ("judge", "report"):
             run.errors += explain(answer)
             continue
-        done += [["done", name, host] for name in answer["done"]]
+        done += [(name, host) for name in answer["done"]]
         updated += [f"{name} on {host}" for name in answer["updated"]]
         stopped += [f"{name} is stopped on {host}." for name in answer["stopped"]]
         run.notes += [*answer["messages"], *(f"warning: {line}" for line in answer["lesser_failures"])]
@@ -261,7 +264,7 @@ def conclude(run, answers):
     elif failures:
         run.errors += [*failures, "All selected hosts have the new version, but the cluster is not healthy."]
 
-    records = record.next_records(run, "finish", done + ([["complete"]] if run.is_complete and not is_stopped else []))
+    records = RecordStore(run).finish(done, is_complete=run.is_complete and not is_stopped)
     for host, plan in run.plans.items():
         has_old_images = any(step.host == host and step.report["image"] for step in run.steps)
         has_old_images |= any(copy.host == host and not copy.launcher for copy in run.removals)

@@ -7,7 +7,8 @@ import platform
 import re
 import shlex
 
-from .record import next_records, was_deployed_to
+from .record import was_deployed_to
+from .record_store import RecordStore
 from .refusals import changes_tunnel
 from .steps import plan_step
 
@@ -178,7 +179,7 @@ def list_agents_to_prune(run):
 
 
 def plan_rollout(run):
-    records = next_records(run, "prepare")
+    records = RecordStore(run).prepare()
     encryption = run.cluster.facts.get("encryption")
     tunnel_stages = ENCRYPT if encryption else DECRYPT if list_tunnel_changes(run) else []
     removal_stages = {"remove": list(dict.fromkeys(copy.host for copy in run.removals)),

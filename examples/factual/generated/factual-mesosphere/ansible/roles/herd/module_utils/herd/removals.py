@@ -86,7 +86,7 @@ def workloads_in(ledger):
 
 def find_heirs(run, copy):
     """Returns the workloads that take over the work of a copy: one with its name, or else new ones with its image."""
-    images, _ = workloads_in(run.cluster.entries)
+    images, _ = workloads_in(run.cluster.ledger.of_kind("workload"))
     former_images, _ = workloads_in(run.recorded)
     if copy.name in images:
         return [copy.name]
@@ -97,7 +97,7 @@ def find_successors(run, copy):
     """Returns the steps that must not run beside a copy. `guard_single_service` in herdc refuses the same changes."""
     if copy.launcher:
         return []
-    images, singles = workloads_in(run.cluster.entries)
+    images, singles = workloads_in(run.cluster.ledger.of_kind("workload"))
     _, former_singles = workloads_in(run.recorded)
     if copy.name in images:
         rivals = singles & {copy.name}

@@ -69,7 +69,7 @@ class Run:
         self.has_checked_ancestry = False
         self.revision = ""  # of this checkout, in Base64
         self.is_accepted = False
-        self.recorded = []  # the entries of the ledger that the hosts have recorded, each as its columns
+        self.recorded = []  # the entries of the ledger that the hosts have recorded
         self.steps = []
         self.copies = []  # what the commit no longer has; see removals.py
         self.removals = []  # those that this run removes or stops
