@@ -6,7 +6,7 @@ import host/volume_states
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
-  local first_line=''
+  local digest=''
   admit "$@"
   if [[ -n $conflict ]]; then
     report_string action 'take over'
@@ -14,10 +14,12 @@ identify() {
   else
     report_string action keep
   fi
-  if [[ -f ${layout[record]/<deployment>/$present_name} ]]; then
-    IFS= read -r first_line <"${layout[record]/<deployment>/$present_name}" || true
+  # The caller reads only one of several equal records, so a damaged one must not look like the others.
+  if [[ -s ${layout[record]/<deployment>/$present_name} ]]; then
+    digest=$(exec sha256sum <"${layout[record]/<deployment>/$present_name}") ||
+      die "$failed" "cannot read the deployment record"
   fi
-  report_string record "$first_line"
+  report_string record "${digest%% *}"
   revision_id
   report_string revision "$REPLY"
 

@@ -14,7 +14,7 @@ on ops100 install /dev/stdin /usr/local/bin/bash <<'END'
 #!/bin/bash
 answer() { # DIRECTORY DEPLOYMENT IDENTITY HOST TOKEN OPERATION
   case $6 in
-    identify) read -r line <"/run/record.$4"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
+    identify) line=$(sha256sum <"/run/record.$4" | cut -c 1-64); echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
     record) cat "/run/record.$4" || true ;;
     unlock) [ ! -e "$1/record" ] || mv "$1/record" "/run/record.$4" ;;
     probe)

@@ -142,7 +142,9 @@ with open(state / "calls", "a") as calls:
 extra = json.loads(read(f"{operation}.json") or "{}")
 time.sleep(extra.get("seconds", 0))
 match None if "status" in extra else operation:
-    case "identify": report("host", record=read("record").partition("\n")[0], revision=read("revision")[3:15])
+    case "identify":
+        report("host", record=read("record") and hashlib.sha256(read("record").encode()).hexdigest(),
+               revision=read("revision")[3:15])
     case "record" | "revision": print(read(operation), end="")
     case "store_revision": write("revision", files["revision"].decode())
     case "store_record": write("record", files["record"].decode())

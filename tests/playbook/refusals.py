@@ -7,7 +7,7 @@ import base64
 import re
 import unittest
 
-from situation import ROOT, Situation, conclude, host, ledger, report, resource, service
+from situation import ROOT, Situation, conclude, host, ledger, record_of, report, resource, service
 
 
 def db(hosts, name="db", path="/old", survivors=None):
@@ -33,8 +33,8 @@ def case(refusal, entries=(), resources=(), settings=(), unreachable=(), **hosts
 
 def forged(line):
     """The latest record has this line, and nothing else."""
-    return case("changes from", ledger("db workload service", "db fixed USER - new HERD7053"),
-                a=host(knows=ledger("db fixed USER - old HERD7053")), b=host(knows=ledger(line), serial=9))
+    return case("b: the record of the last deployment is damaged",
+                a=host(knows=[]), b=host(knows=ledger(line), serial=9))
 
 
 RUNS_DB = (report("container", "db", service="db", volumes=["data"]),
@@ -45,6 +45,7 @@ LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 EDGE = service("edge", "a", proxy=True)
 ALLOWED = {"allow_data_change": ["data"]}
 UNCONFIRMED = ledger("db unconfirmed /data a /old data")
+MIGRATED = ledger("db workload service", "db data data a data data")
 
 CASES = {
     "first deployment": case(None, db("a"), a=host()),
@@ -56,9 +57,6 @@ CASES = {
     "a newer record hides it": case("in /old on a", db("b"), b=host(knows=[], serial=9), c=host(knows=db("a"))),
     "an outdated record": case(None, db("b"), a=host(knows=db("b"), serial=2),
                                b=host(*RUNS_DB, knows=db("b"), serial=2), c=host(knows=db("a"))),
-    "an earlier herdc": case("add a to herd_take_over", db("a"), a=host(*RUNS_DB, knows=['{"data": []}'])),
-    "an earlier herdc is replaced": case(None, db("a"), settings={"take_over": ["a"]},
-                                         a=host(*RUNS_DB, knows=['{"data": []}'])),
     "invalid kind": forged("db novelty"),
     "invalid name": forged("--db workload"),
     "invalid secret": forged("b secrets $(x)"),
@@ -68,6 +66,8 @@ CASES = {
                                    b=host(report("container", service="x\nallow\tdata"), knows=db("a"))),
     "never started": case(None, db("b"), a=host(knows=UNCONFIRMED, unstarted=["db:/old"]), b=host()),
     "perhaps started": case("in /old on a", db("b"), a=host(knows=UNCONFIRMED), b=host()),
+    "migrated without a path": case(None, db("a"), a=host(knows=MIGRATED)),
+    "migrated and moved": case("in /old on a", db("b"), a=host(knows=MIGRATED), b=host()),
     "reinstalled": case("earlier installation of a", db("a"), a=host(), b=host(knows=db("a"))),
     "unreachable": case("unexamined host a", db("b"), unreachable=["a"], b=host(knows=[])),
     "retired": case("unexamined host a", db("b"), [resource("retired", "a", "a")], b=host()),
@@ -185,6 +185,38 @@ class Records(unittest.TestCase):
         lines = conclude(run, {"item": "a", "operation": "judge", "done": ["db"]})
         self.assertRegex("\n".join(lines), "gone: it has left the source.*: x, y")
         self.assert_record(run, db("a") + ledger("a secrets new old", "b secrets new", "c secrets new", "r secrets z"))
+
+
+class Versions(unittest.TestCase):
+    BODY = "".join(f"{line}\n" for line in sorted(db("a")))
+    UNREADABLE = {
+        "is from an earlier herdc. Run `herdc deploy` once": record_of('{"data": []}', "1"),
+        "is from a later herdc": record_of(BODY, "1 v2"),
+        "is damaged. Set it aside with `sudo mv /var/lib/herd/owners/demo/record": record_of(BODY)[:-4],
+    }
+
+    def test_the_record_of_72a00f17b_is_read_and_gets_a_version(self):
+        hosts = {"a": host(*RUNS_DB, record=record_of(self.BODY, "7")), "b": host()}
+        self.assertIn("in /old on a", "".join(Situation(hosts, db("b")).accept(self).errors))
+        run = Situation(hosts, db("a")).accept(self)
+        conclude(run, {"item": "a", "operation": "judge", "done": ["db"]})
+        self.assertRegex(base64.b64decode(run.plans["a"]["record"]).decode(), "^9 v1 ")
+
+    def test_an_unreadable_record_is_refused_even_with_a_take_over(self):
+        for refusal, record in self.UNREADABLE.items():
+            run = Situation({"a": host(knows=[]), "b": host(record=record)}, settings={"take_over": ["b"]}).accept(self)
+            self.assertIn(f"b: the record of the last deployment {refusal}", "".join(run.errors))
+
+    def test_that_of_an_excluded_host_stays_if_another_one_is_readable(self):
+        for record in self.UNREADABLE.values():
+            situation = Situation({"a": host(), "b": host(record=record)}, db("a"), settings={"selected_hosts": ["a"]})
+            self.assertNotEqual(situation.accept(self).errors, [])
+            situation.hosts["a"] = host(knows=[])
+            run = situation.accept(self)
+            self.assertEqual([bool(run.plans[name]["record"]) for name in "ab"], [True, False])
+            lines = conclude(run, {"item": "a", "operation": "judge", "done": ["db"]})
+            self.assertEqual([bool(run.plans[name]["record"]) for name in "ab"], [True, False])
+            self.assertRegex("\n".join(lines), "warning: b: the record .* so it is ignored")
 
 
 if __name__ == "__main__":

@@ -36,12 +36,15 @@ def report(kind, resource="web", **members):
     return Report(kind=kind, resource=resource, **members)
 
 
+def record_of(body, header="1 v1"):
+    """Returns a record in Base64."""
+    return base64.b64encode(f"{header} {hashlib.sha256(body.encode()).hexdigest()}\n{body}".encode()).decode()
+
+
 def host(*reports, knows=None, serial=1, **members):
     """The answers of a host, whose record has the lines `knows`, unless that is None."""
     if knows is not None:
-        body = "".join(f"{line}\n" for line in sorted(knows))
-        text = f"{serial} {hashlib.sha256(body.encode()).hexdigest()}\n{body}"
-        members["record"] = base64.b64encode(text.encode()).decode()
+        members["record"] = record_of("".join(f"{line}\n" for line in sorted(knows)), f"{serial} v1")
     return Examination(list(reports), **members)
 
 

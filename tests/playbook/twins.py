@@ -16,6 +16,7 @@ import unittest
 from situation import Situation, conclude, host, ledger, report
 
 HOSTS = "abc"
+NAMES = ["db", "store", "cache", "web"]
 DEPLOYMENTS = 8  # in each history
 CHOICES = {
     "hosts": ["a", "b", "c", "ab", "bc", "abc", ""],  # an app has none
@@ -35,7 +36,7 @@ class Source:
     previous: dict = dataclasses.field(default_factory=dict)  # the columns of a line, by volume
 
     def edit(self, choose):
-        name, other = choose(["db", "store", "cache", "web"]), choose(["db", "store", "cache", "web"])
+        name, other = choose(NAMES), choose(NAMES)
         action = choose(["change"] * 4 + ["remove", "rename", "forget"])
         if name not in self.workloads:
             self.workloads[name] = {field: choose(values) for field, values in CHOICES.items()}
@@ -108,6 +109,9 @@ class Twins(unittest.TestCase):
 
     def play(self, seed):
         chance, source, records = random.Random(seed), Source(), {}
+        if seed % 2:  # the migration of a JSON record may leave the data of a removed service without its location
+            line = "{0} data {1} {2} {1} {1}".format(*map(chance.choice, (NAMES, CHOICES["volume"][:-1], HOSTS)))
+            records = dict.fromkeys(HOSTS, base64.b64decode(host(knows=ledger(line)).record).decode())
         for _ in range(DEPLOYMENTS):
             for _ in range(chance.randint(1, 3)):
                 source.edit(chance.choice)
@@ -127,6 +131,7 @@ class Twins(unittest.TestCase):
             self.assertEqual(set(refused), set(answer["conflicts"]), context)
             if record is not None:
                 self.assertEqual(entries_of(record), entries_of(answer["record"]), context)
+                self.assertEqual(record.split()[1], answer["record"].split()[1], "the version")
         self.assertGreater(sum(bool(answer["conflicts"]) for answer in answers), len(runs) / 10)
         self.assertGreater(sum(record is not None for *_, record in runs), len(runs) / 2)
 

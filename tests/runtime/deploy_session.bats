@@ -56,7 +56,7 @@ END
   write_file "$HERD_ROOT/etc/hosts" '10.9.9.9 other' '# herd begin shop' '10.0.0.2 ops2 ops2.lan' '# herd end shop'
   write_file "$HERD_ROOT/etc/herd/firewall/web.rules" '@shop -A HERD-INPUT'
   run_script machines/deploy.sh shop shop::ID OPS1 mine identify
-  assert_report_has host ops1 '"record":"7 first"'
+  assert_report_has host ops1 "\"record\":\"$(printf '7 first\nsecond\n' | sha256sum | cut -c 1-64)\""
   assert_output '"is_drained":true' '"admits":["ops2","ops2.lan"]'
   refute_output is_new
 }
@@ -66,13 +66,14 @@ END
   write_file "$STATE/owners/store/history" 'store ops1 store::ID'
   write_file "$STATE/owners/store/services/web"
   write_file "$STATE/owners/store/record" '3 old'
-  local reason='web on this host belongs to cluster store (project ID ID)'
+  local reason='web on this host belongs to cluster store (project ID ID)' digest
+  digest=$(sha256sum <<<'3 old' | cut -c 1-64)
 
   deploy identify web
   assert_status 5
   assert_report host ops1 "\"error\":\"$reason\",\"changes\":[\"$reason\"],\"claimable\":true"
   deploy identify --take-over web
-  assert_report_has host ops1 "\"action\":\"take over\",\"changes\":[\"$reason\"],\"record\":\"3 old\""
+  assert_report_has host ops1 "\"action\":\"take over\",\"changes\":[\"$reason\"],\"record\":\"$digest\""
   deploy record web
   assert_equal '3 old' "$stdout"
   refute_file "$OWNER"

@@ -30,8 +30,18 @@ TEST_CASE("a record survives being written, and damage is noticed") {
   CHECK_FALSE(parse_record(write_record(record) + " ").ok());
   const std::string body = "db\tdata\t/data\th1\t/srv\t$(reboot)\n";
   CHECK_FALSE(parse_record("1 " + sha256(body) + "\n" + body).ok());
-  CHECK_FALSE(predates_ledger(write_record(record)));
-  CHECK(predates_ledger("1 0\n{\"versions\": []}"));
+}
+
+TEST_CASE("a record without a version is read, and one with a later version is not") {
+  const auto record = record_with_db_on("h1", 7);
+  const auto text = write_record(record), rest = text.substr(std::string("7 v1").size());
+  REQUIRE(text == "7 v1" + rest);
+  CHECK((parse_record("7" + rest).value() == record));
+  CHECK_FALSE(is_from_later_herdc(text));
+  for (const auto& later : {"7 v2" + rest, std::string("7 v10\n{}")}) {
+    CHECK(is_from_later_herdc(later));
+    CHECK_FALSE(parse_record(later).ok());
+  }
 }
 
 TEST_CASE("no host can hide where another one keeps data") {

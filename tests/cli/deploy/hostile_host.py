@@ -216,10 +216,10 @@ class Names(Hostile):
         result = self.deploy("--dry-run", code=1)
         self.assertIn(f"`--allow-data-change '/{self.EVIL}'`", result.out + result.err)
 
-    def test_a_record_with_an_invalid_name_is_ignored(self):
+    def test_a_record_with_an_invalid_name_is_refused(self):
         self.deploy()
         forge_record(self.state / "hosts/10.0.0.1/record", ["site", "data", "/data", self.EVIL, "/srv/a", "a"])
-        self.assertIn("has an invalid line", self.deploy("--dry-run").err)
+        self.assertIn("has an invalid line", self.deploy("--dry-run", code=1).err)
 
     def test_an_entry_of_the_history_with_an_invalid_commit_is_skipped(self):
         self.deploy()

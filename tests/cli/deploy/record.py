@@ -142,16 +142,6 @@ class Records(Remote):
         self.replace("service db", "service store")
         self.assert_refused("--prune")
 
-    def test_a_record_of_an_earlier_herdc(self):
-        body = '{"versions": [], "data": []}'
-        for path in self.state.glob("hosts/*/record"):
-            path.write_text(f"1 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
-        self.assert_refused(message="pass `--take-over edge1.example.org,ops1,ops2` to replace")
-        self.assert_refused("--take-over", "all")
-        self.replace('on = "ops2"', 'on = "ops1"')
-        self.deploy("--take-over", "all")
-        self.assertIn("No changes.", self.deploy().out)
-
     def test_a_host_that_has_missed_a_deployment(self):
         stale = (self.state / "hosts/10.0.1.1/record").read_text()
         self.deploy("--allow-data-change", "rows", "--prune")

@@ -45,26 +45,6 @@ std::string running_commit(const std::optional<HistoryEntry>& entry, const Deplo
   return find_deployed_commit(root, deployed.revisions, environment);
 }
 
-/// Compiles sources that are already deployed. They may break rules that herdc has gained since, so this
-/// suppresses every error that allows it. Errors hide those of later phases, so it takes several attempts.
-Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
-  constexpr int max_attempts = 6;
-  std::vector<diagnostics::Suppression> suppressions;
-  for (int attempt = 1;; ++attempt) {
-    DiagnosticSink sink;
-    for (const auto& suppression : suppressions) sink.allow(suppression);
-    auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
-    if (!sink.has_errors()) return compilation;
-    for (const auto& found : sink.sorted()) {
-      if (!is_error(found.code.severity)) continue;
-      if (found.code.severity == diagnostics::Severity::error || attempt == max_attempts) {
-        return Failure{compilation.sources.place(found.span) + ": " + found.message};
-      }
-      suppressions.push_back({found.code, found.span, {}});
-    }
-  }
-}
-
 /// Runs the checks against the deployed `files`, which were compiled with the entry and choices of `sources`.
 Result<std::vector<Finding>> compare_with(const FileSystem& files, const Sources& sources,
                                           const NewVersion& next) {

@@ -5,69 +5,94 @@
 #include <ranges>
 
 #include "compiler/formats/artifact/advice.h"
+#include "compiler/support/base/hash.h"
 #include "tools/deploy/planner/eviction.h"
+#include "tools/deploy/planner/json_record.h"
 
 namespace herdc::deploy {
 namespace {
-
-std::string first_line_of(const std::string& record) {
-  return record.substr(0, record.find('\n'));
-}
 
 Record with_next_serial(Record record) {
   if (record.serial < UINT32_MAX) ++record.serial;
   return record;
 }
 
+std::string advice_for_damage(const std::string& deployment) {
+  return artifact::advice(
+      "Set it aside with `sudo mv /var/lib/herd/owners/{}/record ~/damaged-record` on that host, and deploy "
+      "again. If no other host has a copy, first make sure that the source has moved no data since the last "
+      "deployment.",
+      deployment);
+}
+
+/// Makes the records of `hosts` older than all others. After `--take-over` in herdc 1.0.0 at 72a00f17b, the
+/// serials started again, so a JSON record that is left on another host may have a higher one.
+void rank_last(const Names& hosts, std::map<std::string, Record>& records) {
+  std::uint32_t limit = UINT32_MAX;
+  for (const auto& [host, record] : records) {
+    if (!hosts.contains(host)) limit = std::min(limit, std::max(record.serial, 1U) - 1);
+  }
+  for (const auto& host : hosts) records.at(host).serial = std::min(records.at(host).serial, limit);
+}
+
 }  // namespace
 
-std::string RecordStore::first_line_on(const std::string& host) const {
+std::string RecordStore::digest_on(const std::string& host) const {
   const auto* identity = known_.find(host);
   return identity == nullptr ? "" : identity->record;
 }
 
-bool RecordStore::read_copy(const std::string& host, std::map<std::string, Record>& records,
-                            Names& outdated) const {
-  const auto answer = HostClient(hosts_, host).read_record();
-  if (!require(host, answer, emit_)) return false;
-  if (answer.text.empty()) return true;
-  if (predates_ledger(answer.text)) {
-    if (!hosts_.scope.take_over.contains(host)) outdated.insert(host);
-    return true;
-  }
-  if (auto record = parse_record(answer.text)) {
+bool RecordStore::read_copies(const std::string& first_host, const HostReports& reports,
+                              std::map<std::string, Record>& records) {
+  migrated_.clear();
+  unreadable_.clear();
+  std::map<std::string, std::string> keepers;  // a host that has each record, by its digest
+  for (const auto& [host, identity] : known_.all()) {
+    if (host != first_host && (!hosts_.keeps_records(host) || identity.record.empty())) continue;
+    if (const auto keeper = keepers.find(identity.record); host != first_host && keeper != keepers.end()) {
+      records[host] = records.at(keeper->second);
+      if (migrated_.contains(keeper->second)) migrated_.insert(host);
+      continue;
+    }
+    const auto answer = HostClient(hosts_, host).read_record();
+    if (!require(host, answer, emit_)) return false;
+    if (answer.text.empty()) continue;
+    const bool is_json = is_json_record(answer.text);
+    auto record =
+        is_json ? migrate_json_record(answer.text, hosts_.scope.cluster, reports) : parse_record(answer.text);
+    if (!record) {
+      unreadable_[host] = {.problem = record.failure().message, .is_later = is_from_later_herdc(answer.text)};
+      continue;
+    }
     records[host] = std::move(*record);
-  } else {
-    const auto warning = fmt::format("warning: {}: {}, so it is ignored", host, record.failure().message);
-    emit_(Event::finding(warning).on(host));
+    keepers.emplace(sha256(answer.text), host);
+    if (is_json) migrated_.insert(host);
   }
+  rank_last(migrated_, records);
   return true;
 }
 
-bool RecordStore::read(const std::string& first_host) {
+bool RecordStore::tolerate_unreadable(bool has_other_copy) const {
+  bool is_tolerable = true;
+  for (const auto& [host, copy] : unreadable_) {
+    if (has_other_copy && !hosts_.scope.hosts.contains(host)) {
+      emit_(Event::finding(fmt::format("warning: {}: {}, so it is ignored", host, copy.problem)).on(host));
+      continue;
+    }
+    is_tolerable = false;
+    const auto advice = copy.is_later ? "Deploy with that version of herdc, or with a newer one."
+                                      : advice_for_damage(hosts_.scope.cluster.name);
+    emit_(Event::error(copy.problem + "\n" + advice).on(host));
+  }
+  return is_tolerable;
+}
+
+bool RecordStore::read(const std::string& first_host, const HostReports& reports) {
   if (std::ranges::all_of(known_.all(), [](const auto& entry) { return entry.second.record.empty(); })) {
     known_.identify(known_.other_machines());  // --limit may select only new hosts
   }
-  std::map<std::string, Record> records;       // by host
-  std::map<std::string, std::string> keepers;  // a host that has each record, by its first line
-  Names outdated;
-  for (const auto& [host, identity] : known_.all()) {
-    if (host != first_host && (!hosts_.keeps_records(host) || identity.record.empty())) continue;
-    if (host != first_host && keepers.contains(identity.record)) {
-      records[host] = records.at(keepers.at(identity.record));
-      continue;
-    }
-    if (!read_copy(host, records, outdated)) return false;
-    if (records.contains(host)) keepers.emplace(first_line_of(write_record(records.at(host))), host);
-  }
-  if (!outdated.empty()) {
-    emit_(Event::error(artifact::advice(
-        "the record of the last deployment is from an earlier herdc, and does not say where the data is\n"
-        "Make sure that the source has moved no data since the last deployment, and pass `--take-over {}` to "
-        "replace the record.",
-        fmt::join(outdated, ","))));
-    return false;
-  }
+  std::map<std::string, Record> records;  // by host
+  if (!read_copies(first_host, reports, records) || !tolerate_unreadable(!records.empty())) return false;
   if (!records.empty()) latest_ = std::ranges::max(records | std::views::values, {}, &Record::serial);
   record_ = merge_records(records, hosts_.scope.cluster.ledger);
   drop_unstarted_data(records);
@@ -84,7 +109,8 @@ void RecordStore::drop_unstarted_data(const std::map<std::string, Record>& recor
   for (const auto& entry : record_.ledger) {
     // Only a host that has kept the entry can know what has happened since it was added.
     const bool has_entry = records.contains(entry.host) && records.at(entry.host).ledger.contains(entry);
-    if (entry.kind == ledger::Kind::unconfirmed && !entry.is_on_scheduler() && has_entry) {
+    const bool is_located = entry.subject != entry.name;  // see `merge_records`
+    if (entry.kind == ledger::Kind::unconfirmed && !entry.is_on_scheduler() && has_entry && is_located) {
       questions[entry.host].insert(question_for(entry));
     }
   }
@@ -132,8 +158,8 @@ bool RecordStore::awaits_data(const std::string& host, const Plan& plan) const {
 }
 
 bool RecordStore::should_store(const std::string& next, const std::string& host, const Plan& plan) const {
-  const auto present = first_line_on(host);
-  if (!hosts_.keeps_records(host) || next.starts_with(present + "\n")) return false;
+  const auto present = digest_on(host);
+  if (!hosts_.keeps_records(host) || unreadable_.contains(host) || present == sha256(next)) return false;
   // From a missing record, the planner concludes that the host has lost its data, so such a host gets none
   // until its services with data have been deployed again.
   return !present.empty() || !awaits_data(host, plan);

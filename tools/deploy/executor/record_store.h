@@ -11,8 +11,11 @@ class RecordStore {
       : hosts_(hosts), known_(known), emit_(emit) {}
 
   /// Reads and merges each distinct copy. That of `first_host` is always read, because it may have changed
-  /// since the hosts were identified. Returns false after an error event.
-  bool read(const std::string& first_host);
+  /// since the hosts were identified. `reports` help to migrate an old one. Returns false after an error
+  /// event.
+  bool read(const std::string& first_host, const HostReports& reports);
+  /// Returns whether `read` has migrated a copy, in which case more reports can improve the result.
+  bool has_migrated() const { return !migrated_.empty(); }
   const Record& record() const { return record_; }
   /// Returns the machines in the scope that the last deployment lacked.
   const Names& added_hosts() const { return added_hosts_; }
@@ -26,13 +29,21 @@ class RecordStore {
   bool should_store(const std::string& next, const std::string& host, const Plan& plan) const;
 
  private:
-  /// Reads the copy of a host into `records`, unless it is damaged. Adds the host to `outdated` instead if an
-  /// earlier herdc has written it. Returns false after an error event.
-  bool read_copy(const std::string& host, std::map<std::string, Record>& records, Names& outdated) const;
+  struct UnreadableCopy {
+    std::string problem;
+    bool is_later = false;  ///< otherwise, it is damaged
+  };
+
+  /// Fills `records`, `migrated_` and `unreadable_`. Returns false after an error event.
+  bool read_copies(const std::string& first_host, const HostReports& reports,
+                   std::map<std::string, Record>& records);
+  /// Emits an error for each unreadable copy, and returns whether there was none. One outside the scope
+  /// causes only a warning if `has_other_copy`, so that a single host cannot block all deployments.
+  bool tolerate_unreadable(bool has_other_copy) const;
   /// Drops the unconfirmed data that its host knows never to have been created.
   void drop_unstarted_data(const std::map<std::string, Record>& records);
-  /// Returns the first line of the copy that a host had, or "".
-  std::string first_line_on(const std::string& host) const;
+  /// Returns the SHA-256 of the copy that a host had, or "".
+  std::string digest_on(const std::string& host) const;
   /// Returns whether a service that had data on a host has yet to be deployed there.
   bool awaits_data(const std::string& host, const Plan& plan) const;
 
@@ -42,7 +53,9 @@ class RecordStore {
   Record latest_;  ///< the copy with the highest serial
   Record record_;
   Names added_hosts_;
-  ledger::Ledger inherited_;  ///< that of `record_` before `prepare`
+  Names migrated_;                                    ///< the hosts with a JSON record
+  std::map<std::string, UnreadableCopy> unreadable_;  ///< by host; these are never replaced
+  ledger::Ledger inherited_;                          ///< that of `record_` before `prepare`
 };
 
 }  // namespace herdc::deploy

@@ -121,7 +121,7 @@ class Session {
   bool make_plan() { return request_.maintenance ? plan_change(*request_.maintenance) : plan_new_version(); }
 
   bool read_record() {
-    if (!records_.read(lock_.first_host())) return false;
+    if (!records_.read(lock_.first_host(), survey_.reports())) return false;
     scope_.intent = pending_intent(scope_, records_.record());
     return true;
   }
@@ -180,7 +180,7 @@ class Session {
     if (request_.is_dry_run) withhold_secrets();
     scope_.reported_addresses = known_.find_addresses();
     if (!survey_.probe(lock_, is_judged() ? ProbeMode::plan_and_checks : ProbeMode::plan)) return false;
-    if (!request_.is_dry_run && !read_record()) return false;
+    if ((!request_.is_dry_run || records_.has_migrated()) && !read_record()) return false;
     if (!survey_.find_relocated_data()) return false;
     survey_.find_unrecorded_data(records_.record());
     survey_.find_firewalls();

@@ -18,9 +18,18 @@ namespace {
 using ledger::Entry;
 using ledger::Kind;
 
+/// Must grow with each change that an earlier herdc would misread, such as a new kind of entry.
+constexpr std::uint32_t record_version = 1;
+
 /// The second column of the lines with the secrets of a host, where the entries of the ledger have their
 /// kind.
 constexpr const char* secrets_kind = "secrets";
+
+std::optional<std::uint32_t> number_in(std::string_view text) {
+  std::uint32_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
 
 /// Tests the columns that messages use as names in commands.
 bool has_valid_names(const Entry& entry) {
@@ -74,6 +83,37 @@ bool is_outdated(const Entry& entry, std::uint32_t serial, const std::map<std::s
   return has_moved && witnesses > 1 && !ledger::runs_on(next, service, entry.host);
 }
 
+/// Returns the storage that a volume presumably has on a host, or "" if `next` does not have the volume.
+std::string presumed_storage(const Entry& data, const ledger::Ledger& recorded, const ledger::Ledger& next) {
+  std::string storage;
+  for (const auto& entry : next) {
+    const bool is_here = entry.host == data.host;
+    if (entry.kind == Kind::previous && entry.workload == data.name && is_here &&
+        !ledger::has_previous(recorded, entry)) {
+      return entry.value;
+    }
+    const bool is_mount = entry.kind == Kind::data && !entry.is_on_scheduler() && entry.name == data.name;
+    if (is_mount && (is_here || storage.empty())) storage = entry.value;
+  }
+  return storage;
+}
+
+/// Completes data of which the record of 5edef2a67 had only the volume, as far as `next` has that volume.
+Entry locate_migrated(Entry data, const ledger::Ledger& recorded, const ledger::Ledger& next) {
+  if (!data.is_data() || data.subject != data.name) return data;
+  if (!data.is_on_scheduler() && data.value == data.name) {
+    if (auto storage = presumed_storage(data, recorded, next); !storage.empty()) {
+      data.value = std::move(storage);
+    }
+  }
+  const auto mount = std::ranges::find_if(next, [&](const Entry& entry) {
+    return (entry.kind == Kind::data || entry.kind == Kind::exempt) && entry.workload == data.workload &&
+           (entry.name == data.name || entry.value == data.value);
+  });
+  if (mount != next.end()) data.subject = mount->subject;
+  return data;
+}
+
 /// Removes each `unconfirmed` entry that `entries` also has as data.
 void drop_confirmed_duplicates(ledger::Ledger& entries) {
   std::erase_if(entries, [&](const Entry& entry) {
@@ -96,24 +136,37 @@ std::string write_record(const Record& record) {
     lines.insert(join(columns, "\t") + "\n");
   }
   const auto body = fmt::format("{}", fmt::join(lines, ""));
-  return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
+  return fmt::format("{} v{} {}\n{}", record.serial, record_version, sha256(body), body);
+}
+
+bool is_from_later_herdc(std::string_view text) {
+  const auto words = split(text.substr(0, text.find('\n')), " ");
+  return words.size() > 1 && words[1].starts_with('v') && number_in(words[1].substr(1)) > record_version;
+}
+
+Result<RecordEnvelope> open_record(std::string_view text) {
+  if (is_from_later_herdc(text)) return Failure{"the record of the last deployment is from a later herdc"};
+  const auto first_line = text.substr(0, text.find('\n')), body = text.substr(text.find('\n') + 1);
+  const auto serial = number_in(first_line.substr(0, first_line.find(' ')));
+  const auto rest = first_line.substr(first_line.find(' ') + 1);
+  const auto digest = sha256(body);
+  // herdc 1.0.0 wrote no version. At 72a00f17b, its body was that of version 1.
+  if (!serial || (rest != digest && rest != fmt::format("v{} {}", record_version, digest))) {
+    return Failure{"the record of the last deployment is damaged"};
+  }
+  return RecordEnvelope{.serial = *serial, .body = body};
 }
 
 Result<Record> parse_record(std::string_view text) {
-  Record record;
-  if (text.empty()) return record;
-  const auto first_line = text.substr(0, text.find('\n')), body = text.substr(text.find('\n') + 1);
-  if (!first_line.ends_with(sha256(body))) return Failure{"the record of the last deployment is damaged"};
-  std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
-  for (const auto& line : split(body, "\n")) {
+  if (text.empty()) return Record{};
+  const auto envelope = open_record(text);
+  if (!envelope) return envelope.failure();
+  Record record{.serial = envelope->serial};
+  for (const auto& line : split(envelope->body, "\n")) {
     if (line.empty() || parse_record_line(line, record)) continue;
     return Failure{"the record of the last deployment has an invalid line"};
   }
   return record;
-}
-
-bool predates_ledger(std::string_view text) {
-  return text.substr(text.find('\n') + 1).starts_with('{');
 }
 
 Record merge_records(const std::map<std::string, Record>& records, const ledger::Ledger& next) {
@@ -131,6 +184,9 @@ Record merge_records(const std::map<std::string, Record>& records, const ledger:
       }
     }
   }
+  ledger::Ledger located;
+  for (const auto& entry : merged.ledger) located.insert(locate_migrated(entry, merged.ledger, next));
+  merged.ledger = std::move(located);
   drop_confirmed_duplicates(merged.ledger);
   return merged;
 }

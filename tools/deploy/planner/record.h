@@ -16,12 +16,21 @@ struct Record {
   bool operator==(const Record&) const = default;
 };
 
-/// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
+/// Serializes a record. Its first line is "SERIAL vVERSION DIGEST".
 std::string write_record(const Record& record);
-/// Parses the result of `write_record`, or "" as an empty record. Fails on damage or an invalid name.
+/// Parses the result of `write_record`, or "" as an empty record. Fails on damage, an invalid name or a later
+/// version. json_record.h reads the oldest format.
 Result<Record> parse_record(std::string_view text);
-/// Returns whether `text` is a record of an earlier herdc, which had no ledger.
-bool predates_ledger(std::string_view text);
+/// Returns whether the first line of `text` has a later version than `write_record` writes.
+bool is_from_later_herdc(std::string_view text);
+
+/// What the records of all versions up to this one have in common.
+struct RecordEnvelope {
+  std::uint32_t serial;
+  std::string_view body;  ///< all lines but the first
+};
+/// Verifies the version and the digest of a record.
+Result<RecordEnvelope> open_record(std::string_view text);
 
 /// Combines the records of several hosts, keyed by host, for a deployment of the ledger `next`.
 ///
@@ -29,6 +38,8 @@ bool predates_ledger(std::string_view text);
 /// can then hide where another one keeps data, or what it has received itself. An entry about a host is
 /// outdated if this host's later record lacks it, or if those of the service's new host and of one more do.
 /// Unless there is just one record, data is `unconfirmed` if only its own host has the entry.
+/// A migrated entry may have the name of its volume in place of its mount point and its storage, which it
+/// then takes from `next`.
 Record merge_records(const std::map<std::string, Record>& records, const ledger::Ledger& next);
 
 /// Adds the data of `next` that deploying `workload` to `hosts` can create, as `unconfirmed`.

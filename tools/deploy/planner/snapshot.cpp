@@ -84,6 +84,24 @@ std::unique_ptr<FileSystem> open_sources(const Sources& sources) {
   return files;
 }
 
+Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
+  constexpr int max_attempts = 6;
+  std::vector<diagnostics::Suppression> suppressions;
+  for (int attempt = 1;; ++attempt) {
+    DiagnosticSink sink;
+    for (const auto& suppression : suppressions) sink.allow(suppression);
+    auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
+    if (!sink.has_errors()) return compilation;
+    for (const auto& found : sink.sorted()) {
+      if (!is_error(found.code.severity)) continue;
+      if (found.code.severity == diagnostics::Severity::error || attempt == max_attempts) {
+        return Failure{compilation.sources.place(found.span) + ": " + found.message};
+      }
+      suppressions.push_back({found.code, found.span, {}});
+    }
+  }
+}
+
 void trust_recorded_builds(pipeline::Cluster& cluster) {
   for (auto& [id, context] : cluster.images.contexts) {
     if (const auto* build = context.any_build()) context.checkout_digest = build->context;

@@ -36,6 +36,10 @@ Names copied_files(const Snapshot& snapshot, const model::Model& model);
 /// Returns the files of `sources`.
 std::unique_ptr<FileSystem> open_sources(const Sources& sources);
 
+/// Compiles sources that are already deployed. They may break rules that herdc has gained since, so this
+/// suppresses every error that allows it. Errors hide those of later phases, so it takes several attempts.
+Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs);
+
 /// Treats the recorded builds of `cluster` as up to date, for sources whose build contexts are placeholders.
 void trust_recorded_builds(pipeline::Cluster& cluster);
 

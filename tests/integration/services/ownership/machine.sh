@@ -41,7 +41,7 @@ expect 0 test "$(stat -c %a "$state/owners/shop-production/record")" = 600
 echo '7 digest' >"$sent/record"
 call 0 lock "$holder" '' && call 0 unlock && rm "$sent/record"
 call 0 identify
-reported '.record == "7 digest"'
+reported ".record == \"$(sha256sum <<<'7 digest' | cut -c 1-64)\""
 
 log "a power failure right after the first container was created"
 mkdir /tmp/bin

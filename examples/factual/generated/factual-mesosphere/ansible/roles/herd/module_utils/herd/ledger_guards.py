@@ -2,32 +2,47 @@
 """Refuses each conflict of the ledger, and protects the data that no record knows, like ledger_guards.cpp in herdc."""
 from collections.abc import Iterator
 
+from .cluster import Refusal
 from .ledger import Comparison, Conflict, Entry, Ledger
-from .record import PredatesLedger
+from .record import JsonRecord, LaterVersion
 from .record_store import RecordStore
 from .reports import printable
 from .run import Run
 
 
 def check_ledger(run: Run) -> list[str]:
-    """Sets `run.recorded`, adds the notes, and returns the refusals."""
+    """Sets `run.recorded`, adds the notes, and returns the refusals. Raises them for an unreadable record."""
     store = RecordStore(run)
+    if refusals := check_unreadable(run, store):
+        raise Refusal(*refusals)
     run.recorded = sorted(store.before)
     notes = [f"{host}: it has left the source; unless you trust it, rotate the secrets that it had: "
              + ", ".join(sorted(names))
              for host, names in store.secrets.items() if names and host not in run.cluster.machines]
-    guards = Guards(run, store)
-    refusals = {*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
-                *guards.guard_reported_data()}
-    for host, error in store.unreadable.items():
-        if not isinstance(error, PredatesLedger):
-            notes.append(f"warning: {host}: the record of the last deployment is damaged, so it is ignored")
-        elif host not in run.settings.take_over:
-            refusals.add(f"The last deployment to {host} was made by an earlier herdc, which did not note where the "
-                         "data is. Make sure that the source has moved no data since the last deployment, and add "
-                         f"{host} to herd_take_over to replace it.")
     run.notes += sorted(notes)
-    return sorted(refusals)
+    guards = Guards(run, store)
+    return sorted({*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
+                   *guards.guard_reported_data()})
+
+
+def check_unreadable(run: Run, store: RecordStore) -> list[str]:
+    """Returns the refusals. An excluded host causes only a warning if another one has a readable record."""
+    refusals = []
+    for host, error in sorted(store.unreadable.items()):
+        if isinstance(error, LaterVersion):
+            problem, advice = "is from a later herdc", "Generate the playbook with that version, or with a newer one."
+        elif isinstance(error, JsonRecord):
+            problem, advice = "is from an earlier herdc", "Run `herdc deploy` once, which migrates it."
+        else:
+            problem = "is damaged"
+            advice = (f"Set it aside with `sudo mv /var/lib/herd/owners/{run.cluster.name}/record ~/damaged-record` on "
+                      "that host, and run the playbook again. If no other host has a copy, first make sure that the "
+                      "source has moved no data since the last deployment.")
+        if store.copies and host not in run.selected:
+            run.notes.append(f"warning: {host}: the record of the last deployment {problem}, so it is ignored")
+        else:
+            refusals.append(f"{host}: the record of the last deployment {problem}. {advice}")
+    return refusals
 
 
 def describe_loss(workload: str, volume: str, place: str, advice: str) -> str:

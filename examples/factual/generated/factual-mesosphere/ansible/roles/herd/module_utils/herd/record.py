@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from .ledger import Entry, Ledger
 
+VERSION = 1
 MAX_SERIAL = 2**32 - 1
 KINDS = ("workload", "host", "data", "unconfirmed", "port", "members", "fixed", "survivors", "exempt", "previous",
          "allow")
@@ -26,20 +27,28 @@ def write_record(record: Record) -> str:
     lines = [f"{entry}\n" for entry in record.ledger.entries]
     lines += ["\t".join([host, "secrets", *sorted(names)]) + "\n" for host, names in record.secrets.items()]
     body = "".join(sorted(lines))
-    return f"{record.serial} {hashlib.sha256(body.encode()).hexdigest()}\n{body}"
+    return f"{record.serial} v{VERSION} {hashlib.sha256(body.encode()).hexdigest()}\n{body}"
 
 
-class PredatesLedger(ValueError):
-    """The record is from an earlier herdc."""
+class LaterVersion(ValueError):
+    """The record is from a later herdc."""
+
+
+class JsonRecord(ValueError):
+    """The record has the format of herdc 1.0.0 at 5edef2a67, which only herdc can migrate."""
 
 
 @functools.cache  # most hosts have the same one
 def parse_record(text_in_base64: str) -> Record:
-    """Raises ValueError if the record is damaged, or has an invalid line."""
-    first_line, _, body = base64.b64decode(text_in_base64).decode().partition("\n")
-    if body.startswith("{"):
-        raise PredatesLedger
-    header = re.fullmatch(f"([0-9]{{1,10}}) {hashlib.sha256(body.encode()).hexdigest()}", first_line)
+    """Raises one of the errors above, or another ValueError if the record is damaged or has an invalid line."""
+    text = base64.b64decode(text_in_base64)
+    if (version := re.match(rb"\S* v([0-9]{1,9})(\s|$)", text)) and int(version[1]) > VERSION:
+        raise LaterVersion
+    first_line, _, body = text.decode().partition("\n")
+    # herdc 1.0.0 wrote no version. At 72a00f17b, its body was that of version 1.
+    header = re.fullmatch(f"([0-9]{{1,10}})(?: v{VERSION})? {hashlib.sha256(body.encode()).hexdigest()}", first_line)
+    if header and body.startswith("{"):
+        raise JsonRecord
     if not header or int(header[1]) > MAX_SERIAL or UNSAFE.search(body):
         raise ValueError("the record is damaged")
 
@@ -86,7 +95,9 @@ def merge_records(records: dict[str, Record], after: Ledger) -> Record:
                 entries.add(entry)
             elif entry.is_data:
                 entries.add(entry.with_kind("unconfirmed"))
-    return Record(latest.serial, Ledger(without_confirmed_duplicates(entries)), secrets)
+    recorded = Ledger(entries)
+    located = {locate_migrated(entry, recorded, after) for entry in entries}
+    return Record(latest.serial, Ledger(without_confirmed_duplicates(located)), secrets)
 
 
 def is_placement(entry: Entry) -> bool:
@@ -102,6 +113,21 @@ def is_outdated(entry: Entry, serial: int, records: dict[str, Record], after: Le
     has_moved = (entry.workload, entry.host) not in after.placements and any(
         (entry.workload, keeper) in records[keeper].ledger.placements & after.placements for keeper in witnesses)
     return entry.host in witnesses or (has_moved and len(witnesses) > 1)
+
+
+def locate_migrated(data: Entry, recorded: Ledger, after: Ledger) -> Entry:
+    """Completes data of which the record of 5edef2a67 had only the volume, as far as `after` has that volume."""
+    if not data.is_data or data.subject != data.name:
+        return data
+    if not data.site and data.value == data.name:
+        mounts = [entry for entry in after.of_kind("data") if entry.name == data.name and not entry.site]
+        pending = [line for line in after.of_kind("previous")
+                   if line.workload == data.name and (line.subject, line.location) not in recorded.previous]
+        here = [entry for entry in (*pending, *mounts) if entry.host == data.host]
+        data = data._replace(value=[*here, *mounts, data][0].value)
+    own = [entry for entry in after.of_kind("data", "exempt")
+           if entry.workload == data.workload and (entry.name == data.name or entry.value == data.value)]
+    return data._replace(subject=[*own, data][0].subject)
 
 
 def without_confirmed_duplicates(entries: set[Entry]) -> set[Entry]:

@@ -41,6 +41,8 @@ class RecordStore:
         """Only a host that has kept an `unconfirmed` entry can know what has happened since it was added."""
         if entry.kind != "unconfirmed" or entry.is_on_scheduler or entry.host not in self.copies:
             return False
+        if entry.subject == entry.name:  # it was migrated without its storage, so the host cannot know it
+            return False
         return (entry in self.copies[entry.host].ledger.entries
                 and f"{entry.workload}:{entry.value}" in self.run.examined[entry.host].unstarted)
 
@@ -75,7 +77,7 @@ class RecordStore:
         awaiting = {entry.host for entry in self.before if entry.is_data and entry.host not in self.copies
                     and (entry.workload, entry.host) in undeployed and entry.workload in self.after.keeping_data}
         return {host: text for host in self.run.connected(self.run.cluster.record_keepers)
-                if host not in awaiting and self.run.examined[host].record != text}
+                if host not in awaiting and host not in self.unreadable and self.run.examined[host].record != text}
 
 
 class Progress:
