@@ -172,14 +172,15 @@ class Playbook(Checkouts):
 
         Returns the hosts that receive the secret, and the report.
         """
-        hosts = ["ops1", "ops2", "edge1"]
-        settings = control.Settings(str(self.directory / "generated/demo"), hosts, given_secrets=["token"],
+        hosts = ["ops1", "ops2", "edge1.example.org"]
+        settings = control.Settings(str(self.directory / "generated/demo"), hosts, given_secrets=[["token"]] * 3,
                                     is_dry_run=is_dry_run)
         directory = Path(control.begin(settings)["directory"])
         control.advance(directory, "admit", [{"item": host, "rc": 0, "stdout": lines.get(host, "")} for host in hosts])
         plans = [json.loads((directory / f"{host}.json").read_text()) for host in hosts]
         receivers = {plan["host"] for plan in plans if plan["given_secrets"] and plan["calls"]["check"]}
-        return receivers, "\n".join(control.advance(directory, "end", [])["lines"])
+        finished = [{"item": host, "operation": "finish"} for host in hosts]
+        return receivers, "\n".join(control.advance(directory, "end", finished)["lines"])
 
     def test_an_older_branch_is_refused_before_it_sends_a_secret(self):
         self.commit_migration()
