@@ -59,7 +59,7 @@ check_other_agent() {
   if [[ $program == "$other" ]]; then
     other=mesos-agent
   fi
-  if is_active "$other" && [[ $init != systemd || $(unit_of "$other") != "$(unit_of "$program")" ]]; then
+  if is_active "$other" && [[ $(unit_of "$other") != "$(unit_of "$program")" ]]; then
     manual_step "stop and disable $other, then $run_again: $program replaces it"
   fi
 }

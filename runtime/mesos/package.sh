@@ -38,26 +38,14 @@ put_key() {
     return 0
   fi
   begin_change "update in place: /$package_key" || return 0
-  apt_supports_signed_by || apt-key add "$tree/$package_key" >/dev/null
   replace_file "/$package_key" 0644 cat "$tree/$package_key"
 }
 
-# Tests whether apt supports `signed-by`. Versions before 1.1, such as Ubuntu 14.04's, do not.
-apt_supports_signed_by() {
-  local version
-  version=$(dpkg-query --show --showformat='${Version}' apt 2>/dev/null) || return 0
-  dpkg --compare-versions "$version" ge 1.1
-}
-
 declare_source() {
-  local signed_by=''
   [[ -f $tree/$package_key ]] ||
     abort "$could_not_run" "$tree/$package_key is missing: the generated directory is incomplete"
   put_key
-  if apt_supports_signed_by; then
-    signed_by="[signed-by=/$package_key] "
-  fi
-  put_file "/etc/apt/sources.list.d/herd-$program.list" "deb $signed_by$package_source"
+  put_file "/etc/apt/sources.list.d/herd-$program.list" "deb [signed-by=/$package_key] $package_source"
   # Priority 1001 allows a downgrade to the pinned version.
   put_file "/etc/apt/preferences.d/herd-$program" \
     "$(printf 'Package: %s\nPin: version %s\nPin-Priority: 1001' "$package_name" "$package_version")"

@@ -292,7 +292,7 @@ provision_main() {
   require_pinned_package
   find_agent_host
   find_ip
-  find_init
+  require_systemd
   if [[ $mode == up ]]; then
     lock_agent
     repair

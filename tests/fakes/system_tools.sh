@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fakes for systemctl, initctl, apt-get, apt-mark, apt-key, dpkg-query and curl, selected by the name of the symlink.
+# Fakes for systemctl, apt-get, apt-mark, dpkg-query and curl, selected by the name of the symlink.
 #
 # The state is in $STATE: `calls` logs mutating calls, `active/` has the running services, `installed` has "NAME
 # VERSION", and `held` the held package. Starting an agent writes its arguments to `agent`. The agent exits if a flag is
@@ -101,19 +101,6 @@ case ${0##*/} in
       *) called "systemctl ${words[*]}" ;;
     esac
     ;;
-  initctl)
-    case $1 in
-      status)
-        if [[ -e $STATE/active/$2 ]]; then
-          printf '%s start/running, process %s\n' "$2" "$(cat "$STATE/active/$2")"
-        else
-          printf '%s stop/waiting\n' "$2"
-        fi
-        ;;
-      start) start "$2" ;;
-      stop) stop "$2" ;;
-    esac
-    ;;
   apt-get)
     case $1 in
       update) called update ;;
@@ -128,7 +115,6 @@ case ${0##*/} in
     esac
     ;;
   dpkg-query)
-    if [[ ${*: -1} == apt ]]; then printf '2.6.1'; fi
     if [[ ${*: -1} == libsasl2-modules && ! -e $STATE/no-sasl ]]; then printf 'ii  2.1\n'; fi
     while read -r name version; do
       if [[ $* == *'{Package}'* ]]; then

@@ -54,7 +54,7 @@ check_report() { # CODE STATUS TEXT
     manual_step drain it; conclude $result | 3 | "notes":["drain it"],"waiting":"drain it"
     set_mode plan; begin_change add: x && exit 9; conclude 3 | 0 | "action":"provision"
     set_mode status; systemctl() { false; }; status_of_stopped | 0 | "health":"down","changes":["restart: agentd"]
-    use_upstart; initctl() { echo agentd stop/waiting; }; conclude 0 | 0 | "health":"down"
+    systemctl() { false; }; conclude 0 | 0 | "health":"down"
     trap log_failed_step EXIT; set_step linking; false | 1 | step failed: linking.
     package_name=mesos; abort_without_pin | 1 | cows is skipped: herd.lock does not pin package mesos
 END

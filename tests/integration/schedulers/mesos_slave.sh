@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests Mesos agents. Compares the flags that a fake mesos-init-wrapper reads with the model, checks the hostile values
-# in mesos_slave/hostile.tsv, and runs provision.sh on a virtual host with fakes for systemd, Upstart and apt.
+# in mesos_slave/hostile.tsv, and runs provision.sh on a virtual host with fakes for systemd and apt.
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
@@ -49,7 +49,7 @@ variant unpinned "$inherit" 's/bookworm aventer/other aventer/'
 compare shared "$WORK/first/model" cow1 "$WORK/shared"
 compare hostile "$integration/schedulers/mesos_slave/hostile.tsv" "$WORK"
 
-for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged \
+for step in lifecycle first_run packages statuses power_failure defaults unmanaged \
   corrupt_state clusterd cgroup_v2 \
   cgroup_v1 registration reports nomad_reports; do
   "$harness/virtual_host.sh" --name cow1 --address 10.66.0.11/24 --work "$WORK" -- \

@@ -10,7 +10,7 @@ serve_package() {
 clusterd() {
   program=mesos-agent
   serve_package
-  new_machine systemctl
+  new_machine
   touch /sys/fs/cgroup/cgroup.controllers
   provision 1 unpinned
   assert_output 'herd.lock does not pin package aventer-mesos'
@@ -63,7 +63,7 @@ install libsasl2-modules"
 }
 
 cgroup_v2() {
-  new_machine systemctl
+  new_machine
   touch /sys/fs/cgroup/cgroup.controllers
   provision 3 first
   assert_output 'systemd.unified_cgroup_hierarchy=0'
@@ -73,7 +73,7 @@ cgroup_v2() {
 }
 
 cgroup_v1() {
-  new_machine systemctl
+  new_machine
   provision 3 clusterd-posix
   assert_output 'add cgroups/cpu and cgroups/mem to isolation'
   mkdir /sys/fs/cgroup/unified

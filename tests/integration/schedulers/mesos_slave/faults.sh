@@ -17,7 +17,7 @@ assert_held() { [[ $(cat "$STATE/held") == mesos ]] || fail "$step: the package 
 
 # Sets up a host that has Mesos but no flags, for a pool without `package`.
 bare_machine() {
-  new_machine systemctl
+  new_machine
   stub mesos-init-wrapper ''
   mkdir -p /etc/mesos
 }
@@ -31,7 +31,7 @@ first_run() {
   provision 0 bare
 
   # The caller's umask, CDPATH and number formats do not matter.
-  new_machine systemctl
+  new_machine
   stub sleep ''
   rm -rf /etc/apt/keyrings
   (umask 077 && provision 0 first --monitor 08 --spread 09)
@@ -42,16 +42,6 @@ first_run() {
   output=$(cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --dry-run 2>&1) ||
     fail "with CDPATH: $output"
   assert_output 'cow1: keep'
-
-  # An existing override file has no final newline.
-  new_machine initctl
-  rm -f /tmp/bin/systemctl
-  mkdir -p /etc/init
-  printf 'env X=1' >/etc/init/zookeeper.override
-  printf 'env X=2\n' >/etc/init/mesos-master.override
-  provision 0 first
-  cmp <(printf 'env X=1\nmanual\n') /etc/init/zookeeper.override
-  cmp <(printf 'env X=2\nmanual\n') /etc/init/mesos-master.override
 }
 
 packages() {
@@ -86,11 +76,11 @@ packages() {
   assert_held
 
   # Any other failure is reported with the step that failed.
-  new_machine systemctl
+  new_machine
   rm /tmp/bin/systemctl
   PATH=$(without systemctl) provision 2 first
   assert_output 'systemctl is not installed'
-  new_machine systemctl
+  new_machine
   stub dpkg-query 'exit 9'
   stub systemctl 'case $1 in daemon-reload) exit 5 ;; esac'
   provision 1 first
@@ -172,7 +162,7 @@ defaults() {
   local text before
   for text in 'IP=10.0.0.9' 'export FOO=1 IP=10.0.0.9' 'FOO=1; IP=10.0.0.9' 'declare -x IP=10.0.0.9' \
     'MASTER=zk://other:2181/mesos' 'MASTER=""' 'MASTER=$(cat /etc/mesos/zk.old)' "MASTER='\`cat /etc/mesos/zk\`'"; do
-    new_machine systemctl
+    new_machine
     printf 'MASTER=`cat /etc/mesos/zk`\n\n%s\n' "$text" >/etc/default/mesos-slave
     before=$(state)
     provision 3 first

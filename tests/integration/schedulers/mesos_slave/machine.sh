@@ -20,12 +20,11 @@ mount -t tmpfs tmpfs /sys/fs/cgroup
 new_machine() {
   rm -rf "$STATE" /etc/mesos* /etc/herd /etc/default/mesos* /etc/apt/*/herd-* \
     /etc/systemd/system/mesos-agent.service.d "/disk/ssd/mesos slave" /run/systemd
-  rm -f /etc/systemd/system/{zookeeper,mesos-master}.service /etc/init/*.override
-  mkdir -p "$STATE" /tmp/bin
+  rm -f /etc/systemd/system/{zookeeper,mesos-master}.service
+  mkdir -p "$STATE" /tmp/bin /run/systemd/system
   local tool
-  for tool in "$@" apt-get apt-mark dpkg-query curl; do ln -sf "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
+  for tool in systemctl apt-get apt-mark dpkg-query curl; do ln -sf "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
   PATH=/tmp/bin:/usr/sbin:/usr/bin:/sbin:/bin
-  if [[ $1 == systemctl ]]; then mkdir -p /run/systemd/system; fi
 }
 
 # provision STATUS VARIANT OPTION…
@@ -51,7 +50,7 @@ state() {
 }
 
 lifecycle() {
-  new_machine systemctl
+  new_machine
   # A manual configuration with an editor backup, which the wrapper treats as a flag, and a directory of attributes.
   mkdir -p /etc/mesos-slave/attributes
   printf 'old\n' >/etc/mesos-slave/ip~
@@ -159,7 +158,7 @@ start mesos-slave"
   calls ''
 
   # An agent runs under the other service name.
-  new_machine systemctl
+  new_machine
   mkdir -p "$STATE/active"
   touch "$STATE/active/mesos-agent"
   provision 3 first
@@ -169,7 +168,7 @@ start mesos-slave"
   # The other hosts of the pool.
   local other
   for other in cow2 cow3; do
-    new_machine systemctl
+    new_machine
     HERD_HOST=$other provision 0 first
     cp "$STATE/agent" "$WORK/args.$other"
   done
@@ -214,7 +213,7 @@ registration() {
 }
 
 provisioned_host() {
-  new_machine systemctl
+  new_machine
   provision 0 "$1"
 }
 
@@ -239,7 +238,7 @@ END
   chmod +x /tmp/killing/*
   for tool in first fewer; do
     for ((left = 1; ; left += step)); do
-      new_machine systemctl
+      new_machine
       mkdir -p /etc/mesos-slave /etc/mesos
       printf '/var/lib/mesos\n' >/etc/mesos-slave/work_dir
       printf 'zk://localhost:2181/mesos\n' >/etc/mesos/zk
@@ -273,21 +272,6 @@ END
   done
   log "killed $count times"
   ((count * step > 40)) || fail "killed only $count times"
-}
-
-upstart() {
-  new_machine initctl
-  rm -f /tmp/bin/systemctl
-  provision 0 first
-  [[ $(cat /etc/init/zookeeper.override) == manual && $(cat /etc/init/mesos-master.override) == manual ]] ||
-    fail "zookeeper or mesos-master is not disabled"
-  grep -qx 'start mesos-slave' "$STATE/calls" || fail "not started: $(cat "$STATE/calls")"
-  assert_flag '--hostname=cow1.example.com'
-  provision 0 first
-  calls ''
-  provision 0 fewer
-  calls "stop mesos-slave
-start mesos-slave"
 }
 
 "$step"

@@ -14,7 +14,7 @@ reported() {
 in_sync='del(.kind, .resource) == {action: "keep", health: "running"}'
 
 reports() {
-  new_machine systemctl
+  new_machine
   reported 0 first '.resource == "cattle" and .health == "down"' --status
   reported 0 first '.action == "provision" and .changes[-1] == "restart: mesos-slave"' --dry-run
   reported 0 first '.action == "provision" and .health == "running"'
@@ -40,7 +40,7 @@ reports() {
 
 # Nomad clients share the code that writes the report. The real client runs in the scenario deploy-nomad.
 nomad_reports() {
-  new_machine systemctl
+  new_machine
   reported 0 nomad '.resource == "workers" and .health == "down"' --status
   mkdir -p /tmp/secrets /etc/herd/secrets /var/lib/herd/agent/config
   touch /tmp/secrets/nomad-{ca,client-tls} /etc/herd/secrets/registry-login

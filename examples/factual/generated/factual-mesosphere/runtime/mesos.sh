@@ -278,26 +278,14 @@ put_key() {
     return 0
   fi
   begin_change "update in place: /$package_key" || return 0
-  apt_supports_signed_by || apt-key add "$tree/$package_key" >/dev/null
   replace_file "/$package_key" 0644 cat "$tree/$package_key"
 }
 
-# Tests whether apt supports `signed-by`. Versions before 1.1, such as Ubuntu 14.04's, do not.
-apt_supports_signed_by() {
-  local version
-  version=$(dpkg-query --show --showformat='${Version}' apt 2>/dev/null) || return 0
-  dpkg --compare-versions "$version" ge 1.1
-}
-
 declare_source() {
-  local signed_by=''
   [[ -f $tree/$package_key ]] ||
     abort "$could_not_run" "$tree/$package_key is missing: the generated directory is incomplete"
   put_key
-  if apt_supports_signed_by; then
-    signed_by="[signed-by=/$package_key] "
-  fi
-  put_file "/etc/apt/sources.list.d/herd-$program.list" "deb $signed_by$package_source"
+  put_file "/etc/apt/sources.list.d/herd-$program.list" "deb [signed-by=/$package_key] $package_source"
   # Priority 1001 allows a downgrade to the pinned version.
   put_file "/etc/apt/preferences.d/herd-$program" \
     "$(printf 'Package: %s\nPin: version %s\nPin-Priority: 1001' "$package_name" "$package_version")"
@@ -408,73 +396,38 @@ install_package() {
 }
 
 # ==== mesos/init.sh ===================================================================================================
-# Starting and disabling services, with systemd or Upstart.
+# Starting and disabling services with systemd.
 
 settle_seconds=5 # how long the agent must stay up after a restart
 
 set_settle_seconds() { settle_seconds=$1; }
 
-find_init() {
-  if [[ -d /run/systemd/system ]]; then
-    command -v systemctl >/dev/null || abort "$could_not_run" "systemd is running, but systemctl is not installed"
-  elif command -v initctl >/dev/null; then
-    use_upstart
-  elif ! command -v systemctl >/dev/null; then
-    abort "$could_not_run" "this host has neither systemd nor Upstart"
-  fi
+require_systemd() {
+  command -v systemctl >/dev/null || abort "$could_not_run" "systemctl is not installed; a Mesos agent requires systemd"
 }
 
 # Prints the canonical name of a unit, which is the same for all of its aliases.
 unit_of() { systemctl show --property=Id "$1.service"; }
 
-stop_service() {
-  if [[ $init == systemd ]]; then
-    systemctl stop "$1.service"
-  else
-    initctl stop "$1"
-  fi
-}
+stop_service() { systemctl stop "$1.service"; }
 
 start_agent() {
-  if [[ $init == systemd ]]; then
-    systemctl enable "$program.service" >/dev/null 2>&1 || true
-    systemctl restart "$program.service"
-  elif is_active "$program"; then
-    # `initctl restart` would keep the job's previous configuration.
-    initctl stop "$program" >/dev/null && initctl start "$program" >/dev/null
-  else
-    initctl start "$program" >/dev/null
-  fi
-}
-
-# Fails if the agent is not running. With Upstart, prints its status and PID, so that a respawn can be detected.
-agent_state() {
-  is_active "$program" || return 1
-  if [[ $init == upstart ]]; then
-    initctl status "$program" 2>/dev/null
-  fi
+  systemctl enable "$program.service" >/dev/null 2>&1 || true
+  systemctl restart "$program.service"
 }
 
 stays_up() {
-  local first second
-  first=$(agent_state) || return 1
+  local second
+  is_active "$program" || return 1
   for ((second = 0; second < settle_seconds; ++second)); do
     sleep 1
-    [[ $(agent_state || printf 'down\n') == "$first" ]] || return 1
+    is_active "$program" || return 1
   done
 }
 
 # Disables a service. The Mesos package includes a ZooKeeper server and a master, which start automatically.
-disable_service() {
-  if [[ $init == systemd ]]; then
-    disable_systemd_service "$1"
-  else
-    disable_upstart_service "$1"
-  fi
-}
-
 # Equivalent to `systemctl mask`, but also works before the unit is installed.
-disable_systemd_service() {
+disable_service() {
   local unit=/etc/systemd/system/$1.service
   [[ $(readlink "$unit") != /dev/null ]] || return 0
   if [[ -e $unit ]]; then
@@ -490,27 +443,12 @@ disable_systemd_service() {
   systemctl daemon-reload
 }
 
-disable_upstart_service() {
-  local override=/etc/init/$1.override text=''
-  if [[ -f $override ]] && grep -qx manual "$override"; then
-    return 0
-  fi
-  begin_change "add: disable the service $1" || return 0
-  if [[ -s $override ]]; then
-    text=$(<"$override")$'\n'
-  fi
-  write_durably "$override" 0644 "${text}manual"
-  if is_active "$1"; then
-    stop_service "$1"
-  fi
-}
-
 # The agent exits if Docker does not respond yet. The script prepare-mesos-agent creates the directories that ClusterD
 # expects after each boot: without its root cgroup, the first task aborts the agent. Any change of that file restarts
 # all agents. Source: ClusterD 1.11.0-0.9.0, `Cgroups2IsolatorProcess::prepare` and src/slave/main.cpp.
 install_drop_in() {
   local count=${#changes[@]}
-  [[ $init == systemd && $program == mesos-agent ]] || return 0
+  [[ $program == mesos-agent ]] || return 0
   put_file /etc/herd/prepare-mesos-agent "${runtime_files['mesos/prepare-mesos-agent']}"
   put_file /etc/systemd/system/mesos-agent.service.d/herd.conf \
     "$(printf '%s\n' '[Unit]' After=docker.service '' '[Service]' 'ExecStartPre=/bin/sh /etc/herd/prepare-mesos-agent')"
@@ -581,7 +519,7 @@ check_other_agent() {
   if [[ $program == "$other" ]]; then
     other=mesos-agent
   fi
-  if is_active "$other" && [[ $init != systemd || $(unit_of "$other") != "$(unit_of "$program")" ]]; then
+  if is_active "$other" && [[ $(unit_of "$other") != "$(unit_of "$program")" ]]; then
     manual_step "stop and disable $other, then $run_again: $program replaces it"
   fi
 }
@@ -1187,7 +1125,7 @@ provision_main() {
   require_pinned_package
   find_agent_host
   find_ip
-  find_init
+  require_systemd
   if [[ $mode == up ]]; then
     lock_agent
     repair
