@@ -22,9 +22,10 @@ def spans(line):
 lines = sys.stdin.read().splitlines()
 width = round(max(len(COLOR.sub("", line)) for line in lines) * COLUMN) + 2 * MARGIN
 height = len(lines) * ROW + 2 * MARGIN
-print(f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" xml:space="preserve" '
+print(f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
       'font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="13" fill="#e6edf3">')
 print(f'<rect width="{width}" height="{height}" rx="6" fill="#0d1117"/>')
+# Chromium does not pass xml:space from the root on to the text, so each line has its own.
 for row, line in enumerate(lines, 1):
-    print(f'<text x="{MARGIN}" y="{MARGIN + row * ROW - 5}">{"".join(spans(line))}</text>')
+    print(f'<text x="{MARGIN}" y="{MARGIN + row * ROW - 5}" xml:space="preserve">{"".join(spans(line))}</text>')
 print("</svg>")
