@@ -163,7 +163,7 @@ class Build(Case):
         self.cluster()
         first = self.herdc("build")
         self.assert_code(first, 0)
-        self.assertRegex(first.out, r"^generated/demo: \d+ new, 0 changed, 0 removed, 0 unchanged\n$")
+        self.assertRegex(first.out, r"^generated/demo: \d+ new, 0 changed, 0 removed, 0 unchanged\n")
         before = self.files()
         second = self.herdc("build")
         self.assert_code(second, 0)

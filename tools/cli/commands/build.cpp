@@ -5,6 +5,7 @@
 #include "compiler/output/write.h"
 #include "compiler/support/base/text.h"
 #include "tools/cli/commands.h"
+#include "tools/cli/file_kinds.h"
 #include "tools/cli/project.h"
 #include "tools/project/build_cache.h"
 
@@ -114,6 +115,21 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
   return code;
 }
 
+/// Lists the files by kind after a first build. Later builds show only their changes.
+void show_file_kinds(const tools::TreeOutcomes& outcomes, const std::vector<const CompiledProject*>& runs,
+                     const Options& options, Environment& environment) {
+  const auto is_new = [](const auto& tree) {
+    const auto& changes = tree.second.changes;
+    return changes.changed.empty() && changes.modes.empty() && changes.unchanged.empty();
+  };
+  if (options.quiet || !std::ranges::all_of(outcomes, is_new)) return;
+  std::vector<const pipeline::Cluster*> clusters;
+  for (const auto* run : runs) {
+    for (const auto& cluster : run->compilation.clusters) clusters.push_back(&cluster);
+  }
+  environment.out << list_file_kinds(clusters);
+}
+
 void show_next_step(const tools::TreeOutcomes& outcomes, const Options& options, Environment& environment) {
   if (environment.terminal && !options.quiet &&
       std::ranges::any_of(outcomes, [](const auto& tree) { return tree.second.wrote; })) {
@@ -127,6 +143,7 @@ int write_and_cache(const Project& project, CompiledProject& run, const std::str
   tools::TreeOutcomes outcomes;
   const int code = write(project, run, directory, outcomes, options, environment);
   if (code != exit_success) return code;
+  show_file_kinds(outcomes, {&run}, options, environment);
   show_next_step(outcomes, options, environment);
   if (!report_orphaned(project, run.compilation, directory, environment)) {
     update_cache(run, std::move(outcomes), files, options, environment);
@@ -213,6 +230,7 @@ int write_all_environments(const Project& project, const std::string& directory,
   if (const int code = take_findings(check, options, environment); code != exit_success) return code;
 
   tools::TreeOutcomes outcomes;
+  std::vector<const CompiledProject*> written;
   bool has_lock_changed = false;
   for (std::size_t i = 0; i < check.runs.size(); ++i) {
     auto& run = check.runs[i];
@@ -224,8 +242,10 @@ int write_all_environments(const Project& project, const std::string& directory,
     }
     const int code = write(project, *run, directory, outcomes, options, environment);
     if (code != exit_success) return code;
+    written.push_back(run.get());
     has_lock_changed |= !(run->compilation.lock == run->compilation.lowered.lock);
   }
+  show_file_kinds(outcomes, written, options, environment);
   show_next_step(outcomes, options, environment);
   report_orphaned(project, check.runs.front()->compilation, directory, environment);
   return exit_success;
