@@ -41,6 +41,19 @@ install(FILES ${extras}/herdc.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-com
 install(FILES ${extras}/_herdc DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES ${extras}/herdc.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
+# install_documents(SCRIPT): lets a script that the tarball uses too add files to the documentation directory.
+function(install_documents script)
+  install(CODE "
+    set(directory \"${CMAKE_INSTALL_DOCDIR}\")
+    cmake_path(ABSOLUTE_PATH directory BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
+    execute_process(COMMAND \"${CMAKE_SOURCE_DIR}/cmake/${script}\" \"\$ENV{DESTDIR}\${directory}\"
+                    COMMAND_ERROR_IS_FATAL ANY)")
+endfunction()
+install_documents(manual.sh)
+if(has_debian_libraries)
+  install_documents(licenses.sh)
+endif()
+
 set(CPACK_GENERATOR DEB)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)

@@ -38,9 +38,10 @@ target_link_libraries(
 target_link_options(herdc_static PRIVATE -static -s -Wl,--gc-sections)
 
 set(tarball ${CMAKE_BINARY_DIR}/herdc-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}.tar.gz)
+file(GLOB_RECURSE manual CONFIGURE_DEPENDS docs/*)
 add_custom_command(
   OUTPUT ${tarball}
   COMMAND ${CMAKE_SOURCE_DIR}/cmake/tarball.sh $<TARGET_FILE:herdc_static> ${tarball} ${CMAKE_CROSSCOMPILING_EMULATOR}
-  DEPENDS herdc_static cmake/tarball.sh LICENSE
+  DEPENDS herdc_static cmake/tarball.sh cmake/manual.sh cmake/licenses.sh LICENSE ${manual}
   VERBATIM)
 add_custom_target(tarball ALL DEPENDS ${tarball})

@@ -287,7 +287,7 @@ class Server {
             {"source", "herdc"},
             {"code", code},
             {"codeDescription",
-             {{"href", documents_.uri_of_copy(code + ".md", tools::page_of(diagnostic.code))}}},
+             {{"href", documents_.uri_of_copy(code + ".md", tools::linked_page_of(diagnostic.code))}}},
             {"message", full_message(diagnostic)},
             {"relatedInformation", std::move(related)}};
   }

@@ -1,7 +1,7 @@
 """Commands, flags, help, exit codes, colour."""
 import re
 
-from herdc import Case, main, unwrapped
+from herdc import ROOT, Case, main, unwrapped
 
 COMMANDS = ["build", "check", "explain", "graph", "init", "lineage", "lock", "test"]
 PHASES = ["ast", "program", "model", "graph", "artifacts"]
@@ -135,6 +135,12 @@ class Explain(Case):
         both = self.herdc("explain", "herd3001", "HERD2002")
         self.assert_code(both, 0)
         self.assertIn("HERD2002", both.out)
+
+    def test_links_are_relative_to_the_repository_without_an_installed_manual(self):
+        codes = re.findall(r"(?m)^HERD\d{4}", self.herdc("explain").out)
+        links = set(re.findall(r"\]\(([^)#]+\.md)", self.herdc("explain", *codes).out))
+        self.assertIn("docs/concepts/networking.md", links)
+        self.assertEqual([link for link in links if not (ROOT / link).is_file()], [])
 
     def test_all(self):
         result = self.herdc("explain")

@@ -4,6 +4,8 @@
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
+# shellcheck source=tests/integration/packaging/documents.sh
+source "$integration/packaging/documents.sh"
 
 require cpack dpkg-deb dpkg-shlibdeps file mandoc
 require_herdc
@@ -26,6 +28,8 @@ mkdir "$work/shop"
 XDG_CONFIG_HOME=$work/config "$work/root/usr/bin/herdc" init "$work/shop" --hosts 10.0.0.1 >/dev/null
 (cd "$work/shop" && "$work/root/usr/bin/herdc" build --quiet)
 [[ -s $(find "$work/shop/generated" -name herd.manifest.json) ]] || fail "the installed herdc wrote nothing"
+assert_manual "$work/root/usr"
+assert_licenses "$work/root/usr"
 page=$(gzip -dc "$work/root/usr/share/man/man1/herdc.1.gz" | mandoc -T utf8)
 [[ $page == *'infrastructure-as-code compiler'* ]] || fail "no manual page: ${page:0:300}"
 printf '%s: %s\n' "$(basename "${packages[0]}")" "$depends"

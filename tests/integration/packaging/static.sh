@@ -4,6 +4,8 @@
 set -euo pipefail
 # shellcheck source=tests/harness/sandbox.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../harness/sandbox.sh"
+# shellcheck source=tests/integration/packaging/documents.sh
+source "$integration/packaging/documents.sh"
 
 require_herdc
 isolate "$@"
@@ -13,9 +15,11 @@ bare=$WORK/root
 mkdir -p "$bare" "$WORK/dynamic"
 tar --extract --directory "$bare" --strip-components=1 \
   --file "$(dirname "$HERDC")/herdc-$version-linux-$(uname -m).tar.gz"
-for file in man/man1/herdc.1 bash-completion/completions/herdc doc/herdc/LICENSE doc/herdc/third-party/libc6; do
+for file in man/man1/herdc.1 bash-completion/completions/herdc doc/herdc/LICENSE; do
   [[ -s $bare/share/$file ]] || fail "share/$file is missing"
 done
+assert_manual "$bare"
+assert_licenses "$bare"
 cat >"$WORK/herdc" <<END
 #!/bin/sh
 exec env -i "$(command -v chroot)" "$bare" /bin/herdc "\$@"

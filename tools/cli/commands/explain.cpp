@@ -22,7 +22,7 @@ bool looks_like_code(const std::string& word) {
 
 bool print_page(const std::string& text, Environment& environment) {
   if (const auto code = diagnostics::find_code(text)) {
-    environment.out << tools::page_of(*code);
+    environment.out << tools::linked_page_of(*code);
     return true;
   }
   std::vector<std::string> known;

@@ -55,6 +55,10 @@ The build cache, and the digests of the files in build contexts. Safe to delete.
 .I $XDG_STATE_HOME/herdc, ~/.local/state/herdc
 The sources of your last deployments, for \fBherdc rollback\fR, the audits that images have passed,
 and the Compose projects of \fBherdc up\fR.
+.TP
+.I /usr/share/doc/herdc/docs/
+The manual, which messages refer to as \fIdocs/\fR. Start with \fIindex.md\fR.
+The tarball installs it below \fI/usr/local\fR.
 .SH EXAMPLES
 .EX
 herdc init shop && cd shop

@@ -16,6 +16,7 @@
 #include "tools/cli/project.h"
 #include "tools/reference/block_reference.h"
 #include "tools/reference/library_reference.h"
+#include "tools/report/pages.h"
 
 namespace herdc::cli {
 namespace {
@@ -130,7 +131,7 @@ int show(const std::string& word, const Options& options, Environment& environme
   if (found == block_types.end()) return report_unknown(name, "block type", names, environment);
   if (dot == std::string::npos) {
     environment.out << (options.format == "markdown" ? tools::block_markdown(**found)
-                                                     : tools::describe(**found));
+                                                     : tools::with_installed_paths(tools::describe(**found)));
     return exit_success;
   }
   const auto field = schema::find_field((*found)->shape, word.substr(dot + 1));
@@ -138,7 +139,7 @@ int show(const std::string& word, const Options& options, Environment& environme
     return report_unknown(word.substr(dot + 1), name + " field", schema::field_names((*found)->shape),
                           environment);
   }
-  environment.out << tools::describe(schema::info(*field));
+  environment.out << tools::with_installed_paths(tools::describe(schema::info(*field)));
   return exit_success;
 }
 
