@@ -32,7 +32,8 @@ def settings: {disabled: false, softError: false, highPriority: false, executor:
 
 def differences($desired): (if follows($desired) then .schedule = $desired.schedule else . end | settings) as $old
   | ($desired | settings) as $new
-  | $old + $new | keys[] | select($old[.] != $new[.]) | "\(.): \($old[.] | tojson) -> \($new[.] | tojson)";
+  | ($old + $new | keys[]) as $key | select($old[$key] != $new[$key])
+  | "\($key): \($old[$key] | tojson) -> \($new[$key] | tojson)" | field_change($key; $old[$key]; $new[$key]);
 
 # Turns the live job, or null, into the request that submits $desired. A start in the past would run the job at once,
 # and omitted counters would be reset. The live start is a lower limit, so that a run is not repeated if this machine's

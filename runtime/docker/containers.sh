@@ -68,10 +68,18 @@ add_container() {
 # is_running_state STATE: tests whether a container in this state has a process, or will have one by itself.
 is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
 
+# describe_exit ID: returns in REPLY how an inspected container has ended. Its `exit_code` is a number, or `oom`.
+describe_exit() {
+  REPLY="exit code ${container[$1.exit_code]}"
+  if [[ ${container[$1.exit_code]} == oom ]]; then
+    REPLY='out of memory'
+  fi
+}
+
 # has_finished ID: tests whether an inspected container has exited with status 0 by itself.
 has_finished() {
   local id=$1
-  [[ ${container[$id.state]} == exited && ${container[$id.exit_reason]} == 'exit code 0' ]] || return 1
+  [[ ${container[$id.state]} == exited && ${container[$id.exit_code]} == 0 ]] || return 1
   has_stop_flag "$id" false
 }
 

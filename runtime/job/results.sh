@@ -63,20 +63,22 @@ is_job_container() {
 
 # read_ended_run ID: sets `last_run` from a container that has exited.
 read_ended_run() {
-  local id=$1 reason=${container[$1.exit_reason]} ended
+  local id=$1 reason ended
   ended=$(format_time "${container[$id.finished]}")
   if has_contents "$job_directory/interrupted" "$id"; then
     reason='stopped by a shutdown' # it has not finished its work, even if it has exited with status 0
-  elif [[ $reason == 'exit code 0' ]] && has_stop_flag "$id" true; then
+  elif [[ ${container[$id.exit_code]} != 0 ]]; then
+    describe_exit "$id"
+    reason=$REPLY
+  elif has_stop_flag "$id" true; then
     reason='stopped before its end'
-  elif [[ $reason == 'exit code 0' ]] && may_have_been_shut_down "$id"; then
+  elif may_have_been_shut_down "$id"; then
     reason='Docker has restarted without live-restore, and may have stopped it'
-  fi
-  if [[ $reason == 'exit code 0' ]]; then
-    set_last_run "$id" "$run_key" succeeded "$ended"
   else
-    set_last_run "$id" "$run_key" failed "$ended ($reason)"
+    set_last_run "$id" "$run_key" succeeded "$ended"
+    return 0
   fi
+  set_last_run "$id" "$run_key" failed "$ended ($reason)"
 }
 
 # succeeded_at KEY: returns in REPLY when a definition has succeeded. Fails if it has not.

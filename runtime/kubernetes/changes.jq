@@ -4,6 +4,7 @@
 | if $old[$object] == null then "\($object): add"
   else ($old[$object] | leaves) as $before
     | leaves as $after
-    | ($before + $after | keys[]) | select($before[.] != $after[.])
-    | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)"
+    | ($before + $after | keys[]) as $key | select($before[$key] != $after[$key])
+    | "\($object) \($key): \($before[$key] | shown) -> \($after[$key] | shown)"
+    | field_change([$object, $key]; $before[$key]; $after[$key])
   end

@@ -32,11 +32,13 @@ decide() {
     add_change 'the definition differs from the last submitted one'
   fi
   if [[ $mode == launch ]]; then
-    if [[ $owner != "$own_identity" ]]; then
-      add_change "owner: ${owner:+$(describe_owner "$owner") -> }$(describe_owner "$own_identity")"
+    if [[ -z $owner ]]; then # no deployment has checked its images
+      add_change "owner: $(describe_owner "$own_identity")"
+    elif [[ $owner != "$own_identity" ]]; then
+      add_imageless_change "owner: $(describe_owner "$owner") -> $(describe_owner "$own_identity")"
     fi
     if [[ ! -s $work/changes && $recorded_count != "$declared_count" ]]; then
-      add_change "recorded instances: ${recorded_count:-none} -> $declared_count"
+      add_imageless_change "recorded instances: ${recorded_count:-none} -> $declared_count"
     fi
     if [[ ! -s $work/changes && $recorded_excuses != "$excuses" ]]; then
       add_change "the recorded transient volumes or \`previous\` lines change"

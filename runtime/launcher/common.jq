@@ -9,5 +9,9 @@ def record_variables: {owner, recorded_digest: .digest, recorded_count: .instanc
 # Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
 def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
 
+# Turns the description of a changed field into a line of $work/changes; see state.sh. The field may select an image if
+# its path or its values mention one, because a value can be a list of objects.
+def field_change($path; $old; $new): if [$path, $old, $new] | tojson | contains("image") then . else "\t" + . end;
+
 # Outputs a shell assignment for each member of an object. True becomes `yes`, and false and null the empty string.
 def assignments: to_entries[] | "\(.key)=\(.value | if . == true then "yes" else . // "" | tostring end | @sh)";

@@ -7,7 +7,12 @@ def without_internal_names:
   sub("^(labels\\.|Meta\\[)org\\.herdc\\.(?<name>[^]:]+)\\]?:"; "\(.name):")
   | sub(" [a-z.]+annotations\\.herdc/(?<name>[a-z]+):"; " \(.name):");
 
-$ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
+$ARGS.named + {
+  changes: (lines | map(ltrimstr("\t") | without_internal_names)),
+  keeps_images: (lines | length > 0 and all(startswith("\t"))),
+  drift: ($drift | lines),
+  notes: ($notes | lines)
+}
 | (.has_data, .claimable) |= (. != "")
 | .needed_volumes |= (. // "" | lines)
 | .hosts |= (. // "" | split(" "))

@@ -21,7 +21,7 @@ declared_count=''
 digest='' # of the other fields
 excuses=''
 
-# The decision. Its reasons are the lines of $work/changes.
+# The decision. Its reasons are the lines of $work/changes. One that cannot start another image begins with a tab.
 method=''  # keep, add, update in place, replace, restart, run, roll back or remove
 count=''   # the number of instances to submit
 drift=''   # explains why that is not the declared count
@@ -81,6 +81,9 @@ set_summary() { summary=$1; }
 add_changed_secret() { changed_secrets+=${changed_secrets:+ }$1; }
 
 add_change() { printf '%s\n' "$*" >>"$work/changes"; }
+
+# add_imageless_change TEXT: works like add_change for a change that cannot start another image.
+add_imageless_change() { add_change $'\t'"$1"; }
 
 has_source_changed() { [[ ${recorded_digest:-$digest} != "$digest" ]]; }
 

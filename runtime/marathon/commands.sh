@@ -25,7 +25,7 @@ engine_compare() {
     update=''
   fi
   [[ $count != "$live_count" ]] || return 0
-  add_change "instances: $live_count -> $count"
+  add_imageless_change "instances: $live_count -> $count"
   update=${update:-instances}
 }
 

@@ -5,7 +5,8 @@ def changes($path):
   (.Fields[]?
     | select(.Type == "Edited" or (.Type != "None" and (.Old + .New | IN("", "0", "false") | not)))
     | select(.Name | test("^Meta\\[org\\.herdc\\.(secrets|definition)") | not)
-    | "\($path)\(.Name): \(.Old | shown) -> \(.New | shown)"),
+    | . as {$Name, $Old, $New}
+    | "\($path)\($Name): \($Old | shown) -> \($New | shown)" | field_change($path + $Name; $Old; $New)),
   (.Objects[]? | changes("\($path)\(.Name).")),
   ((.TaskGroups[]?, .Tasks[]?) | changes($path));
 

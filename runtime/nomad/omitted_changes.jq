@@ -7,4 +7,5 @@ def omitted: {
 
 ($live[0] | omitted) as $old
 | .Job | omitted | to_entries[] | select(.value != $old[.key])
-| "\(.key): \($old[.key] | tojson) -> \(.value | tojson)"
+| . as {$key, $value}
+| "\($key): \($old[$key] | tojson) -> \($value | tojson)" | field_change($key; $old[$key]; $value)

@@ -37,6 +37,7 @@ note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
 print_service_report() {
   report_string action "${1/adopt/replace}"
   report_list changes "${changes[@]}"
+  report_list changed_secrets "${changed_secrets[@]}"
   report_list abandons "${abandoned[@]}"
   report_list notes "${manual_steps[@]}"
   print_report service "$service"

@@ -461,7 +461,7 @@ inspect_container() {
   urlquery "${db[$id.reference]}"
   printf '%s %s\n' id "$id" state "${db[$id.state]}" pid "${db[$id.pid]:-0}" health "${db[$id.health]:-none}" \
     restarts "${db[$id.restarts]:-0}" created "${db[$id.created]}" started "${db[$id.started]:-$never}" \
-    finished "${db[$id.finished]:-$never}" exit_reason "${db[$id.exit_reason]:-exit code ${db[$id.exit_code]:-0}}" \
+    finished "${db[$id.finished]:-$never}" exit_code "${db[$id.exit_code]:-0}" \
     image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db["$id.memory-swap"]}" \
     cpus "${db[$id.cpus]}" restart "${db[$id.restart]}" auto_remove "${db[$id.auto_remove]}" \
     check_timing "${db[$id.check_timing]:-30000000000 0 0}" check_test "${db[$id.check_test]:-CMD,health-check,}" \

@@ -58,6 +58,12 @@ class Removals(unittest.TestCase):
     def test_an_undeclared_app_is_removed(self):
         self.assert_removes(self.accept([], removed_app(), resources=[GRID]), ("launch", "--remove=/shop"))
 
+    def test_an_app_that_stays_is_explained_once(self):
+        run = self.accept([], removed_app(has_data=True), resources=[GRID])
+        run.omissions = ["its data keeps it"]
+        conclude(run, {"item": "a", "operation": "judge", "undeclared": ["shop", "blog"]})
+        self.assertEqual([line.split()[0] for line in run.omissions], ["its", "blog"])
+
     def test_only_a_service_needs_docker_for_its_removal(self):
         no_docker = report("container", "docker", error="timeout")
         self.assert_omits(self.accept([], no_docker), "Docker does not answer")

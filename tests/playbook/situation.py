@@ -112,5 +112,5 @@ class Situation:
 
 def conclude(run, *answers):
     """Returns the lines of the report. The answers are those of the operation `judge`, or of a failed one."""
-    control.conclude(run, [Report(answer) for answer in answers])
+    control.conclude(run, [control.TaskResult(answer) for answer in answers])
     return control.summarize(run)["lines"]

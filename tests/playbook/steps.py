@@ -35,8 +35,9 @@ class Steps(unittest.TestCase):
 
     def test_a_running_proxy_gets_a_new_password_in_a_step_of_its_own(self):
         proxy = service("edge", "a", proxy=True, marathon_login="login")
-        for change, kinds in ("secret login: changed", ["service", "login"]), ("secret other: new", ["service"]):
-            run = self.accept(proxy, outdated("edge", action="reload", changes=[change]))
+        for secret, change, kinds in (("login", "the password differs", ["service", "login"]),
+                                      ("other", "secret login: unchanged, but another is new", ["service"])):
+            run = self.accept(proxy, outdated("edge", action="reload", changes=[change], changed_secrets=[secret]))
             self.assertEqual([step.resource.kind for step in run.steps if step.name == "edge"], kinds)
 
 

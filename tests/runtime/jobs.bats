@@ -398,3 +398,21 @@ END
   job --dry-run --init-volume=files
   assert_output "its volumes are initialized"
 }
+
+check_exit() { # EXIT_CODE RESULT
+  restore_host succeeded
+  docker fake set migrate "exit_code=$1"
+  run_bash job/results 'load_project; set_host ops1; service=migrate job_directory=$FAKE run_key=key
+    list_containers; id=${container_named[migrate]}; inspect_containers "$id"; read_ended_run "$id"
+    echo "${last_run[result]} ${last_run[detail]}"'
+  # shellcheck disable=SC2053 # the result is a pattern
+  [[ $output == $2 ]] || fail "$output"
+}
+
+@test "the exit code decides the result of a run, and the message only describes it" {
+  each_row check_exit <<'END'
+    0   | succeeded *
+    3   | failed * (exit code 3)
+    oom | failed * (out of memory)
+END
+}

@@ -45,6 +45,71 @@ check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
   assert_output "$7"
 }
 
+check_keeps_images() { # MEMBERS OPTIONS EXPECTED
+  deployed db healthy "$1"
+  # shellcheck disable=SC2086
+  launch --dry-run --json db $2
+  assert_equal "update $3" "$(grep '^{"kind":"app"' <<<"$output" | jq -r '"\(.action) \(.keeps_images // false)"')"
+}
+
+@test "an update keeps the images only if each of its changes is known to" {
+  each_row check_keeps_images <<'END'
+    "recorded_count": 3                                   |                             | true
+    "owner": "shop/staging/ID"                            | --take-over=shop/staging/ID | true
+    "owner": "shop/staging/ID", "recorded_digest": "old"  | --take-over=shop/staging/ID | false
+    "marker": "", "owner": ""                             | --adopt=db                  | false
+                                                          | --restart=db                | false
+END
+}
+
+# run_jq FILE... FILTER: runs FILTER after the jq files of the runtime, which may end with an expression.
+run_jq() { jq -nr "$(cd "$BATS_TEST_DIRNAME/../../runtime" && cat launcher/common.jq "${@:1:$#-1}") ${*: -1}"; }
+
+# check_engine ENGINE FIELD EXPECTED: the value of FIELD changes.
+check_engine() {
+  local old="{$2: \"a\"}" new="{$2: \"b\"}" runtime=$BATS_TEST_DIRNAME/../../runtime lines
+  local object='kind: "Deployment", metadata: {name: "web"}, spec'
+  case $1 in
+    marathon) lines=$(run_jq marathon/normal.jq "{container: $old} | differences({container: $new})") ;;
+    chronos) lines=$(run_jq chronos/jobs.jq "{container: $old} | differences({container: $new})") ;;
+    nomad)
+      lines=$(run_jq "{Diff: {Fields: [{Type: \"Edited\", Name: \"$2\", Old: \"a\", New: \"b\"}]}}
+        | $(<"$runtime/nomad/changes.jq")")
+      ;;
+    kubernetes)
+      lines=$(run_jq kubernetes/objects.jq "[[{$object: $old}]] as \$live | [{$object: $new}]
+        | $(<"$runtime/kubernetes/changes.jq")")
+      ;;
+  esac
+  run jq -Rsr --arg drift '' --arg notes '' --arg changed_secrets '' --arg method replace --arg health healthy \
+    "$(<"$runtime/launcher/describe.jq") | [(.changes | length), .keeps_images // false] | @text" <<<"$lines"
+  assert_equal "[1,$3]" "$output"
+}
+
+@test "each engine tells a change of an image from that of another field" {
+  each_row check_engine <<'END'
+    marathon   | image   | false
+    marathon   | network | true
+    chronos    | image   | false
+    chronos    | network | true
+    nomad      | image   | false
+    nomad      | network | true
+    kubernetes | image   | false
+    kubernetes | network | true
+END
+}
+
+check_wording() { # FIELD TEXT EXPECTED
+  assert_equal "$3" "$(run_jq "\"$2\" | field_change(\"$1\"; 1; 2) | startswith(\"\\t\")")"
+}
+
+@test "the wording of a changed field does not decide whether it keeps the images" {
+  each_row check_wording <<'END'
+    cpus  | the image gets more CPUs | true
+    image | runs: 1 -> 2             | false
+END
+}
+
 @test "a launch changes only what it owns, and keeps the count of a scaled app" {
   each_row check_launch <<'END'
     healthy | "live_count": 5, "recorded_digest": "old" | | | 0 | replace db 5 | instances: 5 live, 2 declared

@@ -71,6 +71,20 @@ check_secret_action() { # DEPLOYED SETTINGS EDIT ACTION
 END
 }
 
+check_changed_secrets() { # DEPLOYED SETTINGS EDIT NAMES
+  check_secret_action "$1" "$2" "$3" reload
+  assert_equal "$4" "$(grep '^{' <<<"$output" | jq -r '.changed_secrets // [] | join(",")')"
+}
+
+@test "the report names the secrets whose files change" {
+  each_row check_changed_secrets <<'END'
+                     |                  | echo new >"$FAKE/b"        | b
+    secret_names=(a) |                  | :                          | b
+                     | secret_names=(a) | :                          | b
+                     |                  | echo newer >"$source_file" |
+END
+}
+
 @test "a container that cannot reload is stopped before it gets the file" {
   on_docker 'stop web' "cp '$copy' '$FAKE/at-stop'"
   web

@@ -334,7 +334,7 @@ struct Planned {
     return join(texts, "; ");
   }
 
-  std::string refusals() const { return join(plan.refusals, "\n"); }
+  std::string refusals() const { return join(lines_of(plan.refusals), "\n"); }
 
   const Deployment deployment;
   const Scope scope;
@@ -569,7 +569,7 @@ TEST_CASE("a proxy opens the address of an app before its clients are launched")
     CHECK(plan.stages[3].front().is<ConfirmRoutes>());
   }
   SECTION("a client is refused without the proxy") {
-    CHECK_THAT(join(shop.plan().refusals, "\n"),
+    CHECK_THAT(join(lines_of(shop.plan().refusals), "\n"),
                ContainsSubstring("api connects to port 5432 of proxy edge"));
   }
 }

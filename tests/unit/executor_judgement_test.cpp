@@ -148,7 +148,7 @@ TEST_CASE("a selection must have every user of a changed secret") {
     CHECK(copies.size() == 1);
     shop.reports[host].outdated_copies = copies;
   }
-  CHECK(join(shop.plan().refusals, "\n") ==
+  CHECK(join(lines_of(shop.plan().refusals), "\n") ==
         "the secret password has changed, but api, web would keep its old value; add api,web to --only and "
         "h2 to "
         "--limit");
@@ -160,7 +160,7 @@ TEST_CASE("a selection must have the apps for which a scheduler stores a changed
   shop.cluster.launchers = {{"grid", "nomad", {"h2"}}};
   shop.cluster.launchers.front().workloads = {{"api", {.secrets = {"password", "token"}}},
                                               {"shop", {.secrets = {"token"}}}};
-  const auto refusals = [&] { return join(shop.plan().refusals, "\n"); };
+  const auto refusals = [&] { return join(lines_of(shop.plan().refusals), "\n"); };
   const auto change_password = [&] {
     for (const auto& [host, copies] : copies_to_compare(shop.scope, {"password"})) {
       shop.reports[host].outdated_copies = copies;

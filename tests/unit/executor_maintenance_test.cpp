@@ -21,7 +21,9 @@ struct DeployedShop : Shop {
 
   void mark_drained(const std::string& host) { add<FilesReport>(host).is_drained = true; }
   Plan maintain(const Maintenance& change) const { return plan_maintenance(scope, reports, change); }
-  std::string refusals(const Maintenance& change) const { return join(maintain(change).refusals, "\n"); }
+  std::string refusals(const Maintenance& change) const {
+    return join(lines_of(maintain(change).refusals), "\n");
+  }
 };
 
 std::string describe(const ExcludeHosts& exclusion) {
@@ -130,8 +132,9 @@ TEST_CASE("an undrain is a manual step only for a host that was drained before")
   CHECK(shop.maintain({kind, {"h3"}}).notes.empty());
 
   shop.mark_drained("h3");
-  CHECK_THAT(join(shop.maintain({kind, {"h3"}}).notes, "\n"), ContainsSubstring("herdc undrain h3"));
-  CHECK_THAT(join(shop.plan().notes, "\n"), ContainsSubstring("herdc undrain h3"));
+  CHECK_THAT(join(lines_of(shop.maintain({kind, {"h3"}}).notes), "\n"),
+             ContainsSubstring("herdc undrain h3"));
+  CHECK_THAT(join(lines_of(shop.plan().notes), "\n"), ContainsSubstring("herdc undrain h3"));
 
   shop.scope.locked = {"h1", "h2", "h3"};  // the deployment within a reinstallation
   CHECK(shop.plan().notes.empty());
@@ -188,7 +191,8 @@ TEST_CASE("a new holder of a virtual IP address is refused if --limit excludes a
 
   shop.scope.hosts.erase("h2");
   shop.reports.erase("h2");
-  CHECK_THAT(join(shop.plan(record).refusals, "\n"), ContainsSubstring("h1 and h2 could both hold"));
+  CHECK_THAT(join(lines_of(shop.plan(record).refusals), "\n"),
+             ContainsSubstring("h1 and h2 could both hold"));
   CHECK(shop.plan().refusals.empty());  // the first deployment
 
   record.ledger = Shop::entries_of(shop.service("edge-address"));  // it has only lost its container
@@ -202,7 +206,7 @@ TEST_CASE("a host that --limit excludes does not count as a replica while the se
   database.hosts = {"h1", "h9"};
   shop.report("h1", "db", Report::Action::add).image.clear();
   shop.report_container("h3", "db").volumes = {"rows"};
-  CHECK_THAT(join(shop.plan().refusals, "\n"),
+  CHECK_THAT(join(lines_of(shop.plan().refusals), "\n"),
              ContainsSubstring("db would start on h1 without its data on h3"));
 }
 
@@ -217,10 +221,11 @@ TEST_CASE("a retired host is emptied last, and not if it has the only data") {
   CHECK(join(actions, " ") == "update reload remove retire");
 
   for (const auto* host : {"h1", "h2"}) shop.add<FilesReport>(host).is_drained = true;
-  CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("web would run only on drained hosts"));
+  CHECK_THAT(join(lines_of(shop.plan().refusals), "\n"),
+             ContainsSubstring("web would run only on drained hosts"));
 
   shop.report_container("h3", "db").volumes = {"rows"};
-  CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("without its data on h3"));
+  CHECK_THAT(join(lines_of(shop.plan().refusals), "\n"), ContainsSubstring("without its data on h3"));
 }
 
 }  // namespace

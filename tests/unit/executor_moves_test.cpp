@@ -64,7 +64,7 @@ struct MovingShop : Shop {
     reports.erase(host);
   }
 
-  std::string refusals() const { return join(plan(record).refusals, "\n"); }
+  std::string refusals() const { return join(lines_of(plan(record).refusals), "\n"); }
 
   std::string steps() const {
     REQUIRE(refusals() == "");
@@ -315,7 +315,7 @@ TEST_CASE("the plan names the migrations that a loss of data makes pending") {
   shop.service("migrate").hosts = {"h3"};
   shop.service("migrate").after = {"db"};
   shop.report("h3", "migrate", Action::keep).last_success = "2027-01-01 00:00:00 UTC (5 min ago)";
-  const auto notes = [&] { return join(shop.plan(shop.record).notes, "\n"); };
+  const auto notes = [&] { return join(lines_of(shop.plan(shop.record).notes), "\n"); };
 
   SECTION("a restore") {
     shop.scope.restored_volumes = {"rows"};

@@ -125,11 +125,12 @@ TEST_CASE("a step that fails on several hosts has its log once") {
 }
 
 TEST_CASE("a judgement has each cause once, but keeps the symptoms of different services") {
-  const auto failures =
-      Event::error("new:", {"h1: web: it cannot be examined: web: Docker is not responding: refused",
-                            "h1: api: it cannot be examined: api: Docker is not responding: timed out",
-                            "h2: web: its state is `exited`", "h2: api: its state is `exited`",
-                            "h3: api: its state is `exited`"});
+  const auto failures = Event::failure_list(
+      "new:", {{"h1", "web: it cannot be examined: web: Docker is not responding: refused", "web"},
+               {"h1", "api: it cannot be examined: api: Docker is not responding: timed out", "api"},
+               {"h2", "web: its state is `exited`", "web"},
+               {"h2", "api: its state is `exited`", "api"},
+               {"h3", "api: its state is `exited`", "api"}});
   CHECK(errors_printed_for({failures}) ==
         "error: new:\n"
         "    h1: web: it cannot be examined: web: Docker is not responding: refused\n"
@@ -141,13 +142,54 @@ TEST_CASE("a judgement has each cause once, but keeps the symptoms of different 
 
 TEST_CASE("warnings say once why a host is unreachable") {
   const auto warning = [](const std::string& consequence, const std::string& host) {
-    return Event::finding("warning: " + consequence + " " + host + ": unreachable: no route").on(host);
+    return warning_about(host, consequence + " " + host, Answer::lost({"no route", EHOSTUNREACH}));
   };
   CHECK(errors_printed_for(
             {warning("skipping", "h1"), warning("skipping", "h2"), warning("no data of", "h1")}) ==
-        "warning: skipping h1: unreachable: no route\n"
+        "warning: skipping h1: no route\n"
         "warning: no data of h1: it is unreachable\n"
         "warning: h2: same as on h1\n");
+}
+
+TEST_CASE("manual steps are merged by their host, and not by their first word") {
+  std::ostringstream out, err;
+  Renderer renderer(out, err, {});
+  for (const auto& note : Remarks{Remark("h1", "reboot"), Remark("h2", "reboot"), Remark("hint: reboot")}) {
+    renderer.print(Event::note(note));
+  }
+  renderer.flush();
+  CHECK(out.str() == "\nManual steps:\n  h1, h2: reboot\n  hint: reboot\n");
+}
+
+/// Fails each command in the same way.
+struct BrokenTransport : remote::Transport {
+  Failure failure;
+
+  Result<platform::ProgramResult> run(const Deployment::Host& /*host*/,
+                                      const remote::Command& /*command*/) override {
+    return failure;
+  }
+  std::string shell_command(const Deployment::Host& /*host*/, const Words& /*words*/) override { return ""; }
+};
+
+TEST_CASE("a lost host is left out only if it is unreachable, whatever the message says") {
+  const auto source = FakeCluster::source();
+  const Scope scope{.cluster = source, .hosts = {"h1"}};
+  const artifact::Tree tree{};
+  const Settings settings{};
+  const bool is_unreachable = GENERATE(false, true);
+  BrokenTransport transport;
+  transport.failure = {GENERATE("unreachable: no route", "it does not answer"),
+                       is_unreachable ? EHOSTUNREACH : 0};
+  const Hosts hosts(scope, tree, settings, transport);
+  const platform::InterruptCounter interrupts;
+  Event last = Event::phase("");
+  const EventSink emit = [&](const Event& event) { last = event; };
+
+  CHECK(identify_hosts(hosts, emit, {}, {"h1"}).has_value() == is_unreachable);
+  CHECK(last.is_warning == is_unreachable);
+  CHECK(!identify_hosts(hosts, emit).has_value());
+  CHECK(last.is_unreachable == is_unreachable);
 }
 
 TEST_CASE("the summary of a stopped deployment names each host once") {

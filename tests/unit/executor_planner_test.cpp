@@ -1,6 +1,7 @@
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
+#include "tools/deploy/planner/new_images.h"
 
 namespace herdc::deploy {
 namespace {
@@ -11,7 +12,7 @@ using Action = Report::Action;
 /// Formats the batches of a plan in which no step is refused: "replace web@h1; add web@h2,h3".
 std::string batches_of(const Shop& shop) {
   auto plan = shop.plan();
-  REQUIRE(join(plan.refusals, "\n") == "");
+  REQUIRE(join(lines_of(plan.refusals), "\n") == "");
   std::vector<std::string> texts;
   for (auto& stage : plan.stages) {
     while (!std::ranges::all_of(stage, &Step::is_done)) {
@@ -26,7 +27,7 @@ std::string batches_of(const Shop& shop) {
 }
 
 std::string refusals_of(const Shop& shop, const Record& record = {}) {
-  return join(shop.plan(record).refusals, "\n");
+  return join(lines_of(shop.plan(record).refusals), "\n");
 }
 
 /// Adds the schedulers `old` and `new`, of which the second declares the app `api`.
@@ -68,20 +69,37 @@ TEST_CASE("a running proxy gets a new password for Marathon directly after Marat
   shop.restart_web();
   SECTION("Marathon changes too") {
     shop.report("h1", "db", Action::restart);
-    shop.report("h1", "edge", Action::reload).changes = {"secret login: new"};
+    shop.report("h1", "edge", Action::reload).changed_secrets = {"login"};
     CHECK(batches_of(shop) ==
           "restart db@h1; take the new password of Marathon edge@h1; restart web@h1; launch db@h1; reload "
           "edge@h1");
   }
   SECTION("an interrupted deployment has changed Marathon") {
-    shop.report("h1", "edge", Action::reload).changes = {"secret login: changed"};
+    auto& line = shop.report("h1", "edge", Action::reload);
+    line.changes = {"the password differs"};
+    line.changed_secrets = {"certificate", "login"};
     CHECK(batches_of(shop) ==
           "restart web@h1; take the new password of Marathon edge@h1; launch db@h1; reload edge@h1");
   }
   SECTION("another secret changes") {
-    shop.report("h1", "edge", Action::reload).changes = {"secret login-2: changed"};
+    auto& line = shop.report("h1", "edge", Action::reload);
+    line.changes = {"secret login: unchanged, but login-2 has changed"};
+    line.changed_secrets = {"login-2"};
     CHECK(batches_of(shop) == "restart web@h1; launch db@h1; reload edge@h1");
   }
+}
+
+TEST_CASE("the images of an updated app are new unless its launcher says that it keeps them") {
+  Shop shop(1);
+  add_schedulers(shop);
+  shop.cluster.launchers.back().workloads.at("api").images = {{"api", "api:1", "amd64", "id", "tag"}};
+  const bool keeps_images = GENERATE(false, true);
+  const auto action = GENERATE(Action::update, Action::add);
+  auto& line = report_app(shop, "new", "api", action);
+  line.changes = {GENERATE("cpus: 1 -> 2", "the image stays, and it gets more CPUs", "runs: api:0 -> api:1")};
+  line.keeps_images = keeps_images;
+  CHECK(new_images_of_deployment(shop.plan(), shop.scope, shop.reports).empty() ==
+        (keeps_images && action == Action::update));
 }
 
 TEST_CASE("the members of an ensemble in a crash loop are replaced one at a time") {
@@ -263,7 +281,7 @@ TEST_CASE("an app that moves stops only after its successor has the traffic") {
     CHECK_THAT(refusals_of(shop), ContainsSubstring("--allow-data-change files"));
     former.has_data = true;
     CHECK(batches_of(shop) == "reload edge@h1");
-    CHECK_THAT(join(shop.plan().notes, "\n"), ContainsSubstring("marathon=--destroy=/api"));
+    CHECK_THAT(join(lines_of(shop.plan().notes), "\n"), ContainsSubstring("marathon=--destroy=/api"));
   }
 }
 

@@ -215,7 +215,7 @@ Status Remote::resolve_overrides() {
 std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option,
                                                    const deploy::Names& lost) {
   const auto emit_with_hint = [&](deploy::Event event) {
-    if (event.message.starts_with(remote::unreachable_prefix)) {
+    if (event.type == deploy::Event::Type::error && event.is_unreachable) {
       if (has_limit_option && scope_.hosts.size() > 1) {
         event.details.push_back(
             artifact::advice("To continue without it, pass `--limit {}`.", "!" + event.host));

@@ -129,26 +129,26 @@ std::string last_line(std::string_view text) {
   return std::string(text.substr(text.rfind('\n') + 1));
 }
 
-/// Explains an error of ssh. Its messages only select the hint.
-std::string explain_ssh_error(const backend::Deployment::Host& host, const std::string& errors) {
+/// Explains an error of ssh, which has one exit status for all of them.
+Failure explain_ssh_error(const backend::Deployment::Host& host, const std::string& errors) {
   const auto says = [&](std::string_view text) { return errors.find(text) != std::string::npos; };
   const auto address = host.ssh.host + (host.ssh.jump_host.empty() ? "" : " (or its jump host)");
   if (says("HOST IDENTIFICATION HAS CHANGED")) {
-    return artifact::advice(
+    return {artifact::advice(
         "the host key of {} has changed; find out why, and pass `--accept-new-host {}` if the host was "
         "reinstalled",
-        address, host.name);
+        address, host.name)};
   }
   if (says("Host key verification failed")) {
-    return artifact::advice(
+    return {artifact::advice(
         "the host key of {} is unknown; pass `--accept-new-host {}` to `herdc deploy`, or connect once with "
         "ssh",
-        address, host.name);
+        address, host.name)};
   }
   if (says("Permission denied")) {
-    return address + " rejected the SSH key; check `ssh.user`, and use ssh-add or --identity-file";
+    return {address + " rejected the SSH key; check `ssh.user`, and use ssh-add or --identity-file"};
   }
-  return unreachable_prefix + (errors.empty() ? "the connection was lost" : last_line(errors));
+  return {"unreachable: " + (errors.empty() ? "the connection was lost" : last_line(errors)), EHOSTUNREACH};
 }
 
 }  // namespace
@@ -345,7 +345,7 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
   if (last.has_answer) return std::move(last.result);
   if (status == platform::exceeded_limit) return Failure{errors};
   if (status == ssh_failed) {
-    return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
+    return last.has_started ? Failure{"the connection was lost"} : explain_ssh_error(host, errors);
   }
   if (last.has_logged_in && status != 0) {
     return Failure{errors.empty() ? "the connection was lost" : last_line(errors)};

@@ -12,9 +12,6 @@
 
 namespace herdc::remote {
 
-/// The start of the failure for a host to which no connection can be made.
-inline constexpr const char* unreachable_prefix = "unreachable: ";
-
 struct SshSettings {
   std::vector<std::string> options = {};  ///< for ssh; they take precedence over herdc's and the source's
   std::optional<std::string> sudo_password = {};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cerrno>
 #include <map>
 #include <memory>
 #include <string>
@@ -52,6 +53,11 @@ struct Command {
   /// files. Only such a command can have `input`.
   std::shared_ptr<const SharedFiles> shared = {};
 };
+
+/// Returns whether a failure of `Transport::run` means that no connection to the host can be made.
+inline bool is_unreachable(const Failure& failure) {
+  return failure.error_number == EHOSTUNREACH;
+}
 
 /// Runs commands on hosts. Tests substitute a fake.
 class Transport {

@@ -2,9 +2,12 @@
 # The list of differences between the host and the script, which explains an action to the user.
 import common/messages docker/flags
 
-changes=() # such as "memory: 256m -> 384m"
+changes=()         # such as "memory: 256m -> 384m"
+changed_secrets=() # the names of the secrets whose files are among those changes
 
-forget_changes() { changes=(); }
+forget_changes() { changes=() changed_secrets=(); }
+
+add_changed_secret() { changed_secrets+=("$1"); }
 
 add_change() { changes+=("$*"); }
 

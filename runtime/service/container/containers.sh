@@ -106,7 +106,10 @@ describe_state() {
   local id=$1 state=${container[$1.state]}
   case $state in
     running) printf 'running, health %s' "${2:-${container[$id.health]}}" ;;
-    exited | dead | restarting) printf '%s, %s' "$state" "${container[$id.exit_reason]}" ;;
+    exited | dead | restarting)
+      describe_exit "$id"
+      printf '%s, %s' "$state" "$REPLY"
+      ;;
     *) printf '%s' "$state" ;;
   esac
 }

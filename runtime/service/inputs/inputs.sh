@@ -227,14 +227,14 @@ find_input_changes() {
     key="${kind%s} $name"
     desired[$key]=$digest
     if [[ -z ${loaded[$key]+known} ]]; then
-      add_input_change "$key: new" "$mark"
+      add_input_change "$key" new "$mark"
     elif [[ ${loaded[$key]} != "$digest" ]]; then
-      add_input_change "$key: changed" "$mark"
+      add_input_change "$key" changed "$mark"
     fi
   done <<<"$desired_inputs"
   for key in "${!loaded[@]}"; do
     if [[ -z ${desired[$key]+known} ]]; then
-      add_input_change "$key: gone" "${startup_mark[$key]}"
+      add_input_change "$key" gone "${startup_mark[$key]}"
     fi
   done
 
@@ -247,10 +247,13 @@ find_input_changes() {
   ((${#changes[@]} > count))
 }
 
-# add_input_change CHANGE MARK: MARK is `startup` or empty.
+# add_input_change 'KIND NAME' HOW MARK: MARK is `startup` or empty.
 add_input_change() {
-  add_change "$1"
-  if [[ -n $2 ]]; then
+  add_change "$1: $2"
+  if [[ ${1%% *} == secret ]]; then
+    add_changed_secret "${1#* }"
+  fi
+  if [[ -n $3 ]]; then
     needs_restart=yes
   fi
 }

@@ -136,8 +136,9 @@ class Deployments(Recorded):
         self.declare("debian", MARATHON, registry=REGISTRY)
         self.record(self.pet, digest=self.push(self.pet))
         app = {"kind": "app", "resource": "shop", "scheduler": "scheduler", "id": "/shop", "action": "update"}
-        for change, code in ("mem: 32 -> 64", 0), ("container.docker.image: a -> b", 1), ("Job/shop: add", 1):
-            self.answer("probe", {**app, "changes": [change]}, {"kind": "launcher", "resource": "scheduler"})
+        for change, keeps_images, code in ("the image stays", True, 0), ("runs: a -> b", False, 1):
+            self.answer("probe", {**app, "changes": [change], "keeps_images": keeps_images},
+                        {"kind": "launcher", "resource": "scheduler"})
             self.deploy("--dry-run", code=code)
 
 

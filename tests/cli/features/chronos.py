@@ -292,7 +292,8 @@ class Launcher(Compiled):
         self.assertRegex(export.pop("next_run"), "T04:00:00 Europe/Berlin")
         self.assertEqual(
             export, {"kind": "job", "resource": "export", "id": "export", "scheduler": "chronos", "action": "update",
-                     "method": "update in place", "health": "scheduled", "changes": ['env FORMAT: "csv" -> "tsv"']})
+                     "method": "update in place", "health": "scheduled", "changes": ['env FORMAT: "csv" -> "tsv"'],
+                     "keeps_images": True})
         self.assertEqual((restore["resource"], restore["action"], launcher["kind"]), ("restore", "remove", "launcher"))
 
     def test_the_jobs_of_another_environment_are_protected(self):

@@ -95,9 +95,8 @@ bool ImageBuilds::use_signed_builds() {
   if (!signed_) return true;
   const auto builds = signed_->select(cluster(), *locked_);
   for (const auto& key : signed_->take_rejected()) {
-    emit_(Event::finding(
-        fmt::format("warning: ignoring a build of {} on the hosts, because no key in {} has signed it", key,
-                    signers_file)));
+    emit_(Event::warning(fmt::format(
+        "ignoring a build of {} on the hosts, because no key in {} has signed it", key, signers_file)));
   }
   return checkout_.use_builds(builds);
 }

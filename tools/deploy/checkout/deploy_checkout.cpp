@@ -19,8 +19,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
   if (entry.sources.empty() && !settings.is_dry_run) entry.sources = local.digest_of(snapshot);
   const auto store_locally = [&](const HistoryEntry& ended) {
     if (const auto stored = local.add(ended, snapshot); !stored) {
-      emit(Event::finding("warning: a rollback to this version will need its commit: " +
-                          stored.failure().message));
+      emit(Event::warning("a rollback to this version will need its commit", stored.failure().message));
     }
   };
 

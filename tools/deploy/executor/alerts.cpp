@@ -68,7 +68,7 @@ void Silence::end(bool has_succeeded) {
 
 void Silence::call(const Words& arguments, const std::string& warning) const {
   if (const auto answer = notify(hosts_, arguments); !answer.ok() && !answer.is_waiting()) {
-    emit_(Event::finding(fmt::format("warning: {}: {}", warning, answer.reason())));
+    emit_(Event::warning(warning, answer.reason()));
   }
 }
 
@@ -83,7 +83,7 @@ void warn_of_unmonitored_hosts(const Scope& scope, const Identities& identities,
   for (const auto& [host, identity] : identities) {
     if (!identity.is_new || !scope.hosts.contains(host) || scope.cluster.is_retired(host)) continue;
     if (has_evaluator && is_deployed(alerts->exporter, host)) continue;
-    emit(Event::finding(fmt::format("warning: {} is not monitored until you also deploy {} and {}", host,
+    emit(Event::warning(fmt::format("{} is not monitored until you also deploy {} and {}", host,
                                     alerts->exporter, alerts->evaluator)));
   }
 }
@@ -100,7 +100,7 @@ void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summar
   }
 
   if (const auto answer = notify(hosts, {"post", entry.id, text}); !answer.ok()) {
-    emit(Event::finding("warning: cannot send the result as a message: " + answer.reason()));
+    emit(Event::warning("cannot send the result as a message", answer.reason()));
   }
 }
 
@@ -112,7 +112,7 @@ bool test_alerts(const Hosts& hosts, const EventSink& emit) {
     emit(Event::phase(fmt::format("Add a test alert to the report of {}, and wait for its message", host)));
     answer = HostClient(hosts, host).test_alerts(limit);
     if (was_interrupted() || (!answer.is_lost() && !answer.is_waiting())) break;
-    emit(Event::finding(fmt::format("warning: skipping {}: {}", host, answer.reason())));
+    emit(Event::warning("skipping " + host, answer.reason()));
   }
 
   const auto lines = split(answer.reason(), "\n");

@@ -17,11 +17,15 @@ struct Answer {
   Report::Strings notes = {};                  ///< of all lines of the report
   std::optional<LockReport> lock_holder = {};  ///< set if another deployment has refused the operation
   bool is_claimable = false;                   ///< the host has another owner, but --take-over would claim it
+  bool is_unreachable = false;                 ///< no connection to the host can be made
 
   /// Each returns an outcome that this machine has decided.
   static Answer success() { return {.status = 0}; }
   static Answer failure(std::string reason) { return {.status = 1, .log = std::move(reason)}; }
   static Answer waiting(std::string reason) { return {.status = status_waiting, .log = std::move(reason)}; }
+
+  /// Returns the answer of a command that the transport could not complete.
+  static Answer lost(const Failure& failure);
 
   bool ok() const { return status == 0; }
   bool is_waiting() const { return status == status_waiting; }

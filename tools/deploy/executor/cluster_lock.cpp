@@ -62,7 +62,7 @@ std::jthread ClusterLock::keep_renewing() const {
   return repeat_every(std::chrono::minutes(5), [this] { HostClient(hosts_, first_host_).renew_lock(); });
 }
 
-Words ClusterLock::release(const std::function<HostClient::Records(const std::string& host)>& records_for) {
+Remarks ClusterLock::release(const std::function<HostClient::Records(const std::string& host)>& records_for) {
   const int interrupts = platform::InterruptCounter::count();
   const auto unlock = [&](const HostClient& host) {
     return host.tolerating(interrupts).unlock(records_for(host.name()));
@@ -72,11 +72,11 @@ Words ClusterLock::release(const std::function<HostClient::Records(const std::st
   auto answers = on_each(hosts_, others, unlock);
   if (has_first) answers[first_host_] = unlock({hosts_, first_host_});
 
-  Words notes;
+  Remarks notes;
   for (const auto& [host, answer] : answers) {
     if (answer.ok()) continue;
-    notes.push_back(host + ": the lock was not released, or the result of the deployment was not stored: " +
-                    answer.reason());
+    notes.emplace_back(host, "the lock was not released, or the result of the deployment was not stored: " +
+                                 answer.reason());
   }
   return notes;
 }

@@ -30,7 +30,7 @@ class ClusterLock {
   /// Stores `records_for` each host and releases its lock, even after an interrupt. The first host is last,
   /// so that the next deployment starts only when all records are stored. Returns a manual step for each
   /// failure.
-  Words release(const std::function<HostClient::Records(const std::string& host)>& records_for);
+  Remarks release(const std::function<HostClient::Records(const std::string& host)>& records_for);
 
  private:
   const Hosts& hosts_;

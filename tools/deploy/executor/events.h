@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "tools/deploy/planner/remark.h"
+
 namespace herdc::deploy {
 
 /// Something that the user should know about. Its strings may come from a host, and may contain anything.
@@ -30,6 +32,12 @@ struct Event {
   std::string message = {};   ///< for `change` and `done`, the action
   Details details = {};
 
+  // The facts that `message` and `details` put into words.
+  Remark remark = {};           ///< of a note, an error or a warning: its message without label and reason
+  Remarks failures = {};        ///< the `details`, if each is a failure on a host
+  bool is_warning = false;      ///< of a `finding`
+  bool is_unreachable = false;  ///< its reason is that no connection to `host` can be made
+
   static Event phase(std::string heading) { return {Type::phase, "", "", std::move(heading)}; }
   static Event change(std::string action, Details details) {
     return {Type::change, "", "", std::move(action), std::move(details)};
@@ -42,13 +50,23 @@ struct Event {
   static Event log(std::string text) { return {Type::log, "", "", std::move(text)}; }
   static Event output(std::string text) { return {Type::output, "", "", std::move(text)}; }
   static Event finding(std::string text) { return {Type::finding, "", "", std::move(text)}; }
-  static Event note(std::string text) { return {Type::note, "", "", std::move(text)}; }
-  static Event error(std::string message, Details details = {}) {
-    return {Type::error, "", "", std::move(message), std::move(details)};
+  static Event warning(const Remark& remark, const std::string& reason = {}) {
+    const auto message = "warning: " + remark.line() + (reason.empty() ? "" : ": " + reason);
+    return {.type = Type::finding, .message = message, .remark = remark, .is_warning = true};
+  }
+  static Event note(const Remark& remark) { return {Type::note, "", "", remark.line(), {}, remark}; }
+  static Event error(const Remark& remark, Details details = {}) {
+    return {Type::error, "", "", remark.line(), std::move(details), remark};
+  }
+  static Event failure_list(const std::string& heading, const Remarks& failures) {
+    return {Type::error, "", "", heading, lines_of(failures), heading, failures};
   }
   static Event summary(std::string message, Details details = {}) {
     return {Type::summary, "", "", std::move(message), std::move(details)};
   }
+
+  /// Returns the host or the scheduler that the event or its message is about, or "".
+  const std::string& concerned_host() const { return host.empty() ? remark.host : host; }
 
   /// Returns this event with a host or a scheduler.
   Event on(std::string name) && {

@@ -43,13 +43,17 @@ void redact(HostReport& report, const Hosts& hosts) {
 }
 
 ReportAnswer parse_answer(const Result<platform::ProgramResult>& result) {
-  if (!result) return {{.log = result.failure().message}};
+  if (!result) return {Answer::lost(result.failure())};
   auto report = parse_report(result->output);
   if (!report) return {{.log = report.failure().message}};
   return answer_of(result->exit_code, std::move(*report), result->errors);
 }
 
 }  // namespace
+
+Answer Answer::lost(const Failure& failure) {
+  return {.log = failure.message, .is_unreachable = remote::is_unreachable(failure)};
+}
 
 std::string Answer::reason() const {
   if (!problem.empty()) return problem;
@@ -134,7 +138,7 @@ ReportAnswer HostClient::call(Duration duration, remote::Command command) const 
 
 TextAnswer HostClient::read(remote::Command command, Duration duration) const {
   auto result = send(limited(duration, std::move(command)), {});
-  if (!result) return {{.log = result.failure().message}};
+  if (!result) return {Answer::lost(result.failure())};
   if (result->exit_code != 0) return {{result->exit_code, result->errors}};
   return {Answer::success(), std::move(result->output)};
 }

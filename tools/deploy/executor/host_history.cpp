@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/support/platform/process.h"
+#include "tools/deploy/executor/identities.h"
 
 namespace herdc::deploy {
 namespace {
@@ -42,7 +43,7 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
   if (entry.result.empty() && !candidates.empty() && append({hosts, candidates.front()}).ok()) return;
   const auto answers = on_each(hosts, {candidates.begin(), candidates.end()}, append);
   if (!answers.empty() && std::ranges::none_of(answers, [](const auto& one) { return one.second.ok(); })) {
-    emit(Event::finding("warning: cannot write to the history: " + answers.begin()->second.reason()));
+    emit(Event::warning("cannot write to the history", answers.begin()->second.reason()));
   }
 }
 
@@ -53,8 +54,7 @@ Result<History> read_history(const Hosts& hosts, const EventSink& emit) {
     if (answer.ok()) {
       logs.push_back(answer.text);
     } else {
-      emit(Event::finding(fmt::format("warning: cannot read the history of {}: {}", host, answer.reason()))
-               .on(host));
+      emit(warning_about(host, "cannot read the history of " + host, answer));
     }
   }
   if (logs.empty() && !keepers.empty()) return Failure{"the history cannot be read from any host"};

@@ -4,7 +4,6 @@
 
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/text.h"
-#include "tools/ssh/ssh.h"
 
 namespace herdc::deploy {
 namespace {
@@ -59,8 +58,18 @@ Names isolated_machines(const Deployment& cluster) {
 }  // namespace
 
 bool require(const std::string& host, const Answer& answer, const EventSink& emit) {
-  if (!answer.ok() && !was_interrupted()) emit(Event::error(explain_failure(host, answer)).on(host));
+  if (!answer.ok() && !was_interrupted()) {
+    auto error = Event::error(explain_failure(host, answer)).on(host);
+    error.is_unreachable = answer.is_unreachable;
+    emit(error);
+  }
   return answer.ok();
+}
+
+Event warning_about(const std::string& host, const std::string& consequence, const Answer& answer) {
+  auto warning = Event::warning(consequence, answer.reason()).on(host);
+  warning.is_unreachable = answer.is_unreachable;
+  return warning;
 }
 
 std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit, const Names& dispensable,
@@ -73,17 +82,17 @@ std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& em
   bool is_valid = true;
   for (const auto& [host, answer] : on_each(hosts, machines, &HostClient::identify)) {
     const bool is_retired = hosts[host].is_retired;
-    const bool may_fail = lost.contains(host) ? answer.reason().starts_with(remote::unreachable_prefix)
-                                              : is_retired || dispensable.contains(host);
+    const bool may_fail =
+        lost.contains(host) ? answer.is_unreachable : is_retired || dispensable.contains(host);
     if (is_retired && answer.ok() && answer.identity.is_new) {
       const auto note =
           fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host);
       emit(Event::finding(note).on(host));
       identities[host] = answer.identity;
     } else if (!answer.ok() && !was_interrupted() && may_fail) {
-      const auto warning = fmt::format("warning: continuing without {}{}: {}", host,
-                                       is_retired ? ", so nothing is removed from it" : "", answer.reason());
-      emit(Event::finding(warning).on(host));
+      const auto consequence =
+          fmt::format("continuing without {}{}", host, is_retired ? ", so nothing is removed from it" : "");
+      emit(warning_about(host, consequence, answer));
     } else if (require(host, answer, emit) && require_architecture(hosts[host], answer.identity, emit)) {
       identities[host] = answer.identity;
     } else {
@@ -141,10 +150,9 @@ void KnownHosts::identify(Names others) {
       identities_[host] = answer.identity;
       continue;
     }
-    const auto warning = fmt::format(
-        "warning: continuing without {}, which was not locked and may know of a later deployment: {}", host,
-        answer.reason());
-    emit_(Event::finding(warning).on(host));
+    const auto consequence =
+        fmt::format("continuing without {}, which was not locked and may know of a later deployment", host);
+    emit_(warning_about(host, consequence, answer));
   }
 }
 

@@ -16,6 +16,9 @@ using Identities = std::map<std::string, IdentityReport>;
 std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit,
                                          const Names& dispensable = {}, const Names& lost = {});
 
+/// Returns a warning that has the `consequence` of a failed answer of `host`, and then its reason.
+Event warning_about(const std::string& host, const std::string& consequence, const Answer& answer);
+
 /// The identities of the hosts in the scope, and of those outside it that the command has needed so far.
 class KnownHosts {
  public:

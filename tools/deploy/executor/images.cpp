@@ -270,7 +270,7 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Deliver
                       ImageArchives& archives, const EventSink& emit) {
   const auto own = own_images(delivery.services, hosts[host]);
   const auto announce = [&](const std::string& name, const std::string& reason) {
-    emit(Event::finding(fmt::format("warning: {}: sending {}", host, name + reason)).on(host));
+    emit(Event::warning({host, "sending " + name + reason}).on(host));
   };
 
   const HostClient client(hosts, host);

@@ -76,7 +76,7 @@ bool RecordStore::tolerate_unreadable(bool has_other_copy) const {
   bool is_tolerable = true;
   for (const auto& [host, copy] : unreadable_) {
     if (has_other_copy && !hosts_.scope.hosts.contains(host)) {
-      emit_(Event::finding(fmt::format("warning: {}: {}, so it is ignored", host, copy.problem)).on(host));
+      emit_(Event::warning({host, copy.problem + ", so it is ignored"}).on(host));
       continue;
     }
     is_tolerable = false;

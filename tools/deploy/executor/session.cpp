@@ -72,7 +72,7 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
 /// Returns a sink that adds the alternative to each error of a retired host, which may be refusing to leave.
 EventSink suggesting_eviction(const Deployment& cluster, const EventSink& emit) {
   return [&cluster, &emit](Event event) {
-    const auto host = event.host.empty() ? event.message.substr(0, event.message.find(": ")) : event.host;
+    const auto& host = event.concerned_host();
     if (event.type == Event::Type::error && cluster.is_retired(host)) {
       event.details.push_back("To evict " + host +
                               " without its help, delete it from `hosts` and `retired`.");
@@ -202,8 +202,8 @@ class Session {
       const auto hosts = change->move.lost_hosts.empty() ? scope_.unretired : change->move.lost_hosts;
       for (const auto& host : hosts) {
         if (scope_.unretired.erase(host) == 0) continue;
-        plan_.notes.push_back(
-            host + ": later deployments fail until it answers, or you delete it from `hosts` and `retired`");
+        plan_.notes.emplace_back(
+            host, "later deployments fail until it answers, or you delete it from `hosts` and `retired`");
       }
     }
   }

@@ -39,8 +39,7 @@ void Survey::find_unrecorded_data(const Record& record) {
     if (answer.ok()) {
       reports_[host].append(answer.report);
     } else {
-      const auto warning = fmt::format("warning: cannot look for data on {}: {}", host, answer.reason());
-      emit_(Event::finding(warning).on(host));
+      emit_(warning_about(host, "cannot look for data on " + host, answer));
     }
   }
 }
@@ -64,9 +63,7 @@ template <class Kind>
 void Survey::add_optional(const std::map<std::string, ReportAnswer>& answers, std::string_view subject) {
   for (const auto& [host, answer] : answers) {
     if (!answer.ok()) {
-      const auto warning =
-          fmt::format("warning: cannot examine {} on {}: {}", subject, host, answer.reason());
-      emit_(Event::finding(warning).on(host));
+      emit_(warning_about(host, fmt::format("cannot examine {} on {}", subject, host), answer));
       continue;
     }
     for (const auto* line : answer.report.template all<Kind>()) reports_[host].lines.emplace_back(*line);

@@ -79,7 +79,7 @@ Names Draft::drained_hosts() const {
   return drained;
 }
 
-void Draft::refuse(std::string reason) {
+void Draft::refuse(Remark reason) {
   if (std::ranges::count(plan.refusals, reason) == 0) plan.refusals.push_back(std::move(reason));
 }
 

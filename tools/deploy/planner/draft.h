@@ -31,7 +31,7 @@ struct Draft {
   /// Returns the hosts that are drained. The proxies remember those outside the scope.
   Names drained_hosts() const;
   /// Adds a refusal to the plan, unless it already has the same one.
-  void refuse(std::string reason);
+  void refuse(Remark reason);
 
   /// The option that a refusal names besides --allow-data-change.
   enum class Remedy { none, move, restore };

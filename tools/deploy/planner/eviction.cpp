@@ -31,12 +31,12 @@ void note_evictions(Draft& draft) {
   auto& notes = draft.plan.notes;
   for (const auto& [host, secrets] : evicted_hosts(draft.scope.cluster, draft.record)) {
     if (!secrets.empty()) {
-      notes.push_back(
-          fmt::format("{}: it has left the source; unless you trust it, rotate the secrets that it had: {}",
-                      host, fmt::join(secrets, ", ")));
+      notes.emplace_back(
+          host, fmt::format("it has left the source; unless you trust it, rotate the secrets that it had: {}",
+                            fmt::join(secrets, ", ")));
     }
     if (!covers_everything(draft.scope)) {
-      notes.push_back(host + ": its eviction is complete only after a deployment of all hosts and services");
+      notes.emplace_back(host, "its eviction is complete only after a deployment of all hosts and services");
     }
   }
 }

@@ -91,15 +91,15 @@ class HostPlanner {
         Step{std::move(work), host_.name, std::string(action), std::move(details)});
   }
 
-  void note(const std::string& text) { draft_.plan.notes.push_back(host_.name + ": " + text); }
+  void note(const std::string& text) { draft_.plan.notes.emplace_back(host_.name, text); }
 
   /// Returns a line of the report. If it is missing or has an error, refuses the deployment and returns null.
   template <class Kind>
   const Kind* require(const std::string& resource, const std::string& subject) {
     const auto* line = report_.find<Kind>(resource);
     if (line != nullptr && line->error.empty()) return line;
-    draft_.plan.refusals.push_back(host_.name + ": " +
-                                   (line != nullptr ? line->error : "the host did not report " + subject));
+    draft_.plan.refusals.emplace_back(
+        host_.name, line != nullptr ? line->error : "the host did not report " + subject, resource);
     return nullptr;
   }
 
@@ -274,7 +274,7 @@ class HostPlanner {
     Names names;  // a service can have several containers
     for (const auto* line : report_.all<ContainerReport>()) {
       if (!line->error.empty() && !host_.is_agent) {  // an agent may run its tasks without Docker
-        draft_.plan.refusals.push_back(host_.name + ": " + line->error);
+        draft_.plan.refusals.emplace_back(host_.name, line->error);
       }
       if (!line->service.empty()) names.insert(line->service);
     }

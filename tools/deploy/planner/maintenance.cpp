@@ -88,11 +88,11 @@ class MaintenancePlanner {
         if (!scope_.only.contains(service.declared_name()) || !scope_.hosts.contains(host)) continue;
         const auto* line = draft_.find<ServiceReport>(host, service.name);
         if (line == nullptr || line->image.empty()) {
-          plan_.refusals.push_back(
-              fmt::format("{}: {}", host,
-                          line != nullptr && !line->error.empty()
-                              ? line->error
-                              : service.name + " has not been deployed; run `herdc deploy`"));
+          plan_.refusals.emplace_back(host,
+                                      line != nullptr && !line->error.empty()
+                                          ? line->error
+                                          : service.name + " has not been deployed; run `herdc deploy`",
+                                      service.name);
           continue;
         }
         draft_.steps.push_back(step_for(service, host, *line));

@@ -24,15 +24,8 @@ bool already_has_image(const Deployment::Service& service, const Deployment::Ima
   return is_managed && !line->image.empty() && line->image == image.id;
 }
 
-/// Returns whether a launcher's change names an image, adds a whole object or does not name its field.
-bool may_change_image(const std::string& change) {
-  return change.find("image") != change.npos || change.find(" -> ") == change.npos;
-}
-
 bool already_has_images(const WorkloadReport& line) {
-  if (line.action == Report::Action::keep) return true;
-  return line.action == Report::Action::update && !line.changes.empty() &&
-         std::ranges::none_of(line.changes, may_change_image);
+  return line.action == Report::Action::keep || (line.action == Report::Action::update && line.keeps_images);
 }
 
 class ImageList {

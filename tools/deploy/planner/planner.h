@@ -2,6 +2,7 @@
 
 #include "tools/deploy/planner/findings.h"
 #include "tools/deploy/planner/record.h"
+#include "tools/deploy/planner/remark.h"
 #include "tools/deploy/planner/report.h"
 #include "tools/deploy/planner/scope.h"
 #include "tools/deploy/planner/steps.h"
@@ -15,8 +16,8 @@ using Stage = std::vector<Step>;
 /// What a command will do, in order, or why it must not.
 struct Plan {
   std::vector<Stage> stages;
-  std::vector<std::string> refusals;      ///< if there is one, no step may run
-  std::vector<std::string> notes;         ///< manual steps
+  Remarks refusals;                       ///< if there is one, no step may run
+  Remarks notes;                          ///< manual steps
   std::vector<Finding> findings;          ///< of the checks of `herdc plan`; each error also has a refusal
   std::vector<std::string> outages = {};  ///< what will be unavailable, and why
   bool is_maintenance = false;            ///< its steps run the deployed scripts, and deliver nothing

@@ -125,6 +125,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("emptied", line.emptied);
   read("endpoints", line.endpoints);
   read("blockers", line.blockers);
+  read("changed_secrets", line.changed_secrets);
   read("missing_images", line.missing_images);
 }
 
@@ -199,6 +200,7 @@ void read_members(MemberReader&, LauncherReport&) {}
 void read_members(MemberReader& read, WorkloadReport& line) {
   line.is_job = read.object.text_at("kind") == "job";
   read("has_data", line.has_data);
+  read("keeps_images", line.keeps_images);
   read("scheduler", line.scheduler);
   read("id", line.id);
   read("summary", line.summary);

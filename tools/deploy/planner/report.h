@@ -100,6 +100,7 @@ struct ServiceReport : Report {
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;
   Strings blockers;
+  Strings changed_secrets;  ///< those whose files are new, changed or gone since it last loaded them
 };
 
 /// A container on the host, which need not be declared. `resource` is its name.
@@ -177,6 +178,7 @@ struct LauncherReport : Report {};
 /// The kinds `app` and `job`.
 struct WorkloadReport : Report {
   bool is_job = false, has_data = false;
+  bool keeps_images = false;  ///< the launcher knows that none of the `changes` can start another image
   ReportedName scheduler;
   ReportedReference id;
   std::string summary;

@@ -127,8 +127,7 @@ void drop_unconfirmed_removals(Draft& draft) {
            !draft.may_remove_from(step.host);
   };
   for (const auto& step : draft.steps | std::views::filter(is_unconfirmed)) {
-    draft.plan.notes.push_back(
-        fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name()));
+    draft.plan.notes.emplace_back(step.host, step.name() + " is no longer declared here; --prune removes it");
   }
   std::erase_if(draft.steps, is_unconfirmed);
 }
@@ -186,9 +185,8 @@ bool changes_login(const Step& step, const Draft& draft) {
   const auto* update = step.as<UpdateService>();
   if (update == nullptr || update->service->marathon_login.empty()) return false;
   const auto* line = draft.find<ServiceReport>(step.host, step.name());
-  const auto prefix = fmt::format("secret {}:", update->service->marathon_login);
   return line != nullptr && line->running &&
-         std::ranges::any_of(line->changes, [&](const auto& change) { return change.starts_with(prefix); });
+         std::ranges::count(line->changed_secrets, update->service->marathon_login) > 0;
 }
 
 /// Gives the proxies their new password directly after the update of Marathon, or else before the first

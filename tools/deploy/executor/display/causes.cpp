@@ -5,14 +5,12 @@
 #include <algorithm>
 
 #include "compiler/support/base/text.h"
-#include "tools/ssh/ssh.h"
 
 namespace herdc::deploy {
 namespace {
 
 /// The rest of this message depends on the request that has failed. See runtime/docker/client.sh.
 constexpr std::string_view docker_is_down = "Docker is not responding";
-constexpr std::string_view warning_label = "warning: ";
 
 /// A shorter message, such as "its state is `exited`", is a symptom that unrelated services can share.
 constexpr std::size_t min_shared_cause_length = 48;
@@ -68,27 +66,23 @@ std::optional<FailureSite> Causes::add(const FailureSite& site, const std::strin
 
 // --- Errors and warnings ---
 
-std::optional<FailureSite> RepeatFilter::site_of(std::string_view line) const {
-  const auto parts = split(line, ": ");
-  if (parts.size() < 2 || !addresses_.contains(parts[0])) return std::nullopt;
-  const bool has_subject = parts.size() > 2 && parts[1].find_first_of(" \n") == std::string::npos &&
-                           parts[1] + ": " != remote::unreachable_prefix;
-  return FailureSite{parts[0], has_subject ? parts[1] : ""};
+std::optional<FailureSite> RepeatFilter::site_of(const std::string& host, const std::string& subject) const {
+  if (!addresses_.contains(host)) return std::nullopt;
+  return FailureSite{host, subject};
 }
 
 std::optional<Event> RepeatFilter::filter(Event event) {
   if (event.type == Event::Type::error) return filter_error(std::move(event));
-  if (event.type == Event::Type::finding && event.message.starts_with(warning_label)) {
-    return filter_warning(std::move(event));
-  }
+  if (event.is_warning) return filter_warning(std::move(event));
   return event;
 }
 
 std::optional<Event> RepeatFilter::filter_error(Event event) {
   const auto line = event.host.empty() ? event.message : event.host + ": " + event.message;
-  const auto site = event.resource.empty() ? site_of(line) : FailureSite{event.host, event.resource};
+  const auto site = event.resource.empty() ? site_of(event.concerned_host(), event.remark.subject)
+                                           : FailureSite{event.host, event.resource};
   if (!site) {
-    event.details = merge_failures(event.details);
+    if (!event.failures.empty()) event.details = merge_failures(event.failures);
     return event;
   }
 
@@ -99,7 +93,7 @@ std::optional<Event> RepeatFilter::filter_error(Event event) {
 }
 
 std::optional<Event> RepeatFilter::filter_warning(Event event) {
-  const auto site = site_of(event.message.substr(warning_label.size())).value_or(FailureSite{event.host});
+  const auto site = site_of(event.remark.host, event.remark.subject).value_or(FailureSite{event.host});
   if (site.host.empty()) return event;
   if (const auto first = warnings_.add(site, event.message)) {
     repeated_warnings_.push_back({site, *first});
@@ -107,23 +101,22 @@ std::optional<Event> RepeatFilter::filter_warning(Event event) {
   }
 
   // Each warning has another consequence of the same cause.
-  const auto reason = event.message.find(remote::unreachable_prefix);
-  if (reason != std::string::npos && !unreachable_.insert(site.host).second) {
-    event.message.replace(reason, std::string::npos, "it is unreachable");
+  if (event.is_unreachable && !unreachable_.insert(site.host).second) {
+    event.message = Event::warning(event.remark, "it is unreachable").message;
   }
   return event;
 }
 
-Event::Details RepeatFilter::merge_failures(const Event::Details& lines) const {
+Event::Details RepeatFilter::merge_failures(const Remarks& failures) const {
   Causes causes(addresses_);
   Event::Details merged;
   std::vector<Repeat> repeats;
-  for (const auto& line : lines) {
-    const auto site = site_of(line);
-    if (const auto first = site ? causes.add(*site, line) : std::nullopt) {
+  for (const auto& failure : failures) {
+    const auto site = site_of(failure.host, failure.subject);
+    if (const auto first = site ? causes.add(*site, failure.line()) : std::nullopt) {
       repeats.push_back({*site, *first});
     } else {
-      merged.push_back(line);
+      merged.push_back(failure.line());
     }
   }
   std::ranges::move(describe(repeats), std::back_inserter(merged));
@@ -163,7 +156,7 @@ Event::Details RepeatFilter::describe(const std::vector<Repeat>& repeats) {
 std::vector<Event> RepeatFilter::take_repeats() {
   std::vector<Event> events;
   for (const auto& line : describe(std::exchange(repeated_warnings_, {}))) {
-    events.push_back(Event::finding(std::string(warning_label) + line));
+    events.push_back(Event::warning(line));
   }
   for (const auto& line : describe(std::exchange(repeated_errors_, {}))) events.push_back(Event::error(line));
   return events;

@@ -53,11 +53,11 @@ class RepeatFilter {
     FailureSite site, first;
   };
 
-  /// Returns the site of a line that starts with "HOST: " or "HOST: SUBJECT: ".
-  std::optional<FailureSite> site_of(std::string_view line) const;
+  /// Returns std::nullopt unless `host` is one of the cluster.
+  std::optional<FailureSite> site_of(const std::string& host, const std::string& subject) const;
   std::optional<Event> filter_error(Event event);
   std::optional<Event> filter_warning(Event event);
-  Event::Details merge_failures(const Event::Details& lines) const;
+  Event::Details merge_failures(const Remarks& failures) const;
   static Event::Details describe(const std::vector<Repeat>& repeats);
 
   const HostAddresses& addresses_;

@@ -232,7 +232,7 @@ void Renderer::print_text(const Event& event) {
       return write(err_, event.message);
     case note:
       if (previous != note) write(out_, previous == change ? "Manual steps:" : "\nManual steps:", yellow);
-      return notes_.push_back(text);
+      return notes_.push_back(event.remark);
     case error:
       write(err_, "error: " + replace_all(trim(text, "\n"), "\n", "\n    "), red);
       for (const auto& detail : event.details) write(err_, detail, "", "    ");
@@ -297,15 +297,13 @@ void Renderer::print_changes() {
   changes_.clear();
 }
 
-// A note about one host starts with its name and a colon. All hosts are named, because each needs the step.
+// All hosts are named, because each needs the step.
 void Renderer::print_notes() {
   HostsByText steps;
-  for (const auto& note : std::exchange(notes_, {})) {
-    const auto colon = note.find(": ");
-    const bool has_host = colon < note.find(' ');
-    steps.add(has_host ? note.substr(colon) : note, has_host ? note.substr(0, colon) : "");
+  for (const auto& note : std::exchange(notes_, {})) steps.add(note.text, note.host);
+  for (const auto& [text, hosts] : steps.entries) {
+    write(out_, with_suffix(join(hosts, ", "), ": ") + text, yellow, "  ");
   }
-  for (const auto& [text, hosts] : steps.entries) write(out_, join(hosts, ", ") + text, yellow, "  ");
 }
 
 void Renderer::write(std::ostream& stream, std::string_view text, std::string_view color,

@@ -69,7 +69,7 @@ class Renderer {
   const Style style_;
   std::mutex mutex_;
   std::vector<Event> changes_;
-  std::vector<std::string> notes_;
+  Remarks notes_;
   std::map<std::pair<std::string, std::string>, Work> work_;  ///< in progress, by host and resource
   std::size_t live_lines_ = 0;
   Event::Type previous_ = Event::Type::phase;

@@ -37,9 +37,9 @@ void show_routes(const Scope& scope, const EventSink& emit) {
 }
 
 void Summary::show() const {
-  for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end())) {
-    emit_(Event::note(note));
-  }
+  std::map<std::string, Remark, NaturalLess> notes;  // by their line
+  for (const auto& note : plan_.notes) notes.try_emplace(note.line(), note);
+  for (const auto& note : notes | std::views::values) emit_(Event::note(note));
   if (!ending_.has_succeeded && !ending_.has_applied) return say("No host was changed.");
   if (plan_.is_maintenance) return show_maintenance();
   if (!ending_.has_succeeded) return show_stopped_deployment();
@@ -111,18 +111,18 @@ void Summary::show_deployment() const {
 
 void Summary::show_judgement() const {
   if (!ending_.judgement) return say("The result was not checked; run `herdc status`.");
-  Words new_failures, earlier_failures;
+  Remarks new_failures, earlier_failures;
   for (const auto& problem : ending_.judgement->problems) {
-    auto line = fmt::format("{}: {}: {}", problem.host, problem.service, problem.message);
+    Remark remark(problem.host, problem.service + ": " + problem.message, problem.service);
     if (problem.is_warning) {
-      emit_(Event::finding("warning: " + line));
+      emit_(Event::warning(remark));
     } else {
-      (problem.is_new ? new_failures : earlier_failures).push_back(std::move(line));
+      (problem.is_new ? new_failures : earlier_failures).push_back(std::move(remark));
     }
   }
-  if (!new_failures.empty()) emit_(Event::error("these failures are new:", new_failures));
+  if (!new_failures.empty()) emit_(Event::failure_list("these failures are new:", new_failures));
   if (!earlier_failures.empty()) {
-    emit_(Event::error("these failures were there before this deployment:", earlier_failures));
+    emit_(Event::failure_list("these failures were there before this deployment:", earlier_failures));
   }
   if (!ending_.is_unhealthy()) return;
   if (plan_.is_maintenance) {

@@ -71,7 +71,7 @@ Answer HostClient::save_image(const std::string& id, std::ostream& base64) const
   };
   const remote::Command command{.words = {"save_image", id}, .on_line = on_line, .limits = limits_for_images};
   const auto result = hosts_.run(name(), limited(Duration::change, command));
-  return result ? Answer{result->exit_code, log} : Answer{.log = result.failure().message};
+  return result ? Answer{result->exit_code, log} : Answer::lost(result.failure());
 }
 
 Answer HostClient::remove_old_images() const {

@@ -51,7 +51,7 @@ Answer HostClient::run_sent_launcher(const Launcher& launcher, const Words& argu
     return call(Duration::job, {concat({{"run_script"}, words}), hosts_.release_files(name())});
   }
   const auto result = send(limited(Duration::job, {words, hosts_.local_files(launcher)}), {}, true);
-  if (!result) return {.log = result.failure().message};
+  if (!result) return Answer::lost(result.failure());
   return {result->exit_code, result->output + result->errors};
 }
 

@@ -104,7 +104,7 @@ void Progress::tell(const Step& step, Event event) const {
 
 void Progress::note(const std::string& host, const std::string& text) {
   const std::lock_guard lock(mutex_);
-  plan_.notes.push_back(host + ": " + text);
+  plan_.notes.emplace_back(host, text);
 }
 
 void Progress::report_error(const Step& step, const Answer& answer) const {
@@ -141,12 +141,12 @@ void Progress::postpone(const Step& step, const std::string& reason) {
 void Progress::give_up(const Stage& stage) {
   has_failed_ = true;
   const std::lock_guard lock(mutex_);
-  std::map<std::string, Words> reasons;  // by name
+  std::map<std::string, Remarks> reasons;  // by name
   for (const auto& step : stage) {
-    if (!step.is_done) reasons[step.name()].push_back(step.host + ": " + reasons_[&step]);
+    if (!step.is_done) reasons[step.name()].emplace_back(step.host, reasons_[&step]);
   }
-  for (const auto& [name, lines] : reasons) {
-    emit(Event::error(name + " is still waiting; see `herdc status` and `herdc logs`:", lines));
+  for (const auto& [name, failures] : reasons) {
+    emit(Event::failure_list(name + " is still waiting; see `herdc status` and `herdc logs`:", failures));
   }
 }
 

@@ -35,8 +35,8 @@ Step* find_update_step(Draft& draft, const Deployment::Service& service, const s
 void announce_migration(Draft& draft, const Deployment::Service& job, const std::string& reason) {
   const auto& host = job.hosts.front();
   if (!draft.scope.includes(job.name)) {
-    draft.plan.notes.push_back(
-        fmt::format("{}: a later deployment runs job {} again {}", host, job.name, reason));
+    draft.plan.notes.emplace_back(host,
+                                  fmt::format("a later deployment runs job {} again {}", job.name, reason));
     return;
   }
   auto* step = find_update_step(draft, job, host);

@@ -80,7 +80,7 @@ class OldCopyPlanner {
     }
 
     for (const auto& [host, names] : kept_) {
-      draft_.plan.notes.push_back(host + ": " + describe_unused_copies(names));
+      draft_.plan.notes.emplace_back(host, describe_unused_copies(names));
     }
     for (const auto& name : scope_.deleted_copies) {
       if (!deleted_.contains(name)) {
@@ -145,9 +145,9 @@ class OldCopyPlanner {
     const bool removes_users = scope_.prune && !users_of(draft_, copy.host, {line.storage}).empty();
     if (removes_users || scope_.deleted_copies.contains(line.resource)) {
       draft_.refuse(
-          fmt::format("{}: this deployment would remove a part of the move of {}, which may be unfinished; "
-                      "it needs {} too",
-                      copy.host, line.resource, line.peers.front()));
+          {copy.host, fmt::format("this deployment would remove a part of the move of {}, which may be "
+                                  "unfinished; it needs {} too",
+                                  line.resource, line.peers.front())});
     }
   }
 
@@ -164,22 +164,22 @@ class OldCopyPlanner {
 
     if (move != nullptr && move->is_restore() &&
         (line.state == "old" || (line.state == "complete" && !line.peers.empty() && move->from.empty()))) {
-      draft_.refuse(fmt::format(
-          "{}: {} has a copy of {}, which may be better than the backup\nRestore to another path.", copy.host,
-          line.storage, name));
+      draft_.refuse({copy.host, fmt::format("{} has a copy of {}, which may be better than the backup\n"
+                                            "Restore to another path.",
+                                            line.storage, name)});
     } else if (line.state == "old") {
       const auto advice =
           has_unknown_peer(line)
               ? "If that host is lost, see \"Use an old copy\" in docs/how-to/move-data.md."
               : artifact::advice("To move the data back, pass `--move {0} --delete-old-copy {0}`.", name);
-      draft_.refuse(fmt::format(
-          "{}: {} is an old copy of {}, whose data has moved to {}:{}; use the current source\n{}", copy.host,
-          line.storage, name, join(line.peers, ", "), line.peer_storage, advice));
-    } else if (move == nullptr) {
       draft_.refuse(
-          artifact::advice("{0}: the move or the restore of {1} to {2} is unfinished\nPass `--move {1}` or "
-                           "`--restore {1}` again.",
-                           copy.host, name, line.storage));
+          {copy.host,
+           fmt::format("{} is an old copy of {}, whose data has moved to {}:{}; use the current source\n{}",
+                       line.storage, name, join(line.peers, ", "), line.peer_storage, advice)});
+    } else if (move == nullptr) {
+      draft_.refuse({copy.host, artifact::advice("the move or the restore of {0} to {1} is unfinished\n"
+                                                 "Pass `--move {0}` or `--restore {0}` again.",
+                                                 name, line.storage)});
     }
   }
 
@@ -217,9 +217,9 @@ class OldCopyPlanner {
     const auto stays = [&](const auto& service) { return writes_to(service, host, line.resource); };
     if (std::ranges::any_of(scope_.cluster.services, stays)) {
       return draft_.refuse(
-          fmt::format("{0}: its copy of {1} is outdated, because that volume was restored on {2}; "
-                      "first deploy a source that does not use it on {0}",
-                      host, line.resource, copy.host));
+          {host, fmt::format("its copy of {} is outdated, because that volume was restored on {}; "
+                             "first deploy a source that does not use it on {}",
+                             line.resource, copy.host, host)});
     }
     if (!is_credible_restore(draft_, copy)) return;
 

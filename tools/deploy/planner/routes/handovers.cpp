@@ -190,8 +190,9 @@ class HandoverPlanner {
   /// Refuses to resume the routes of an unfinished deployment while one of their targets may be outdated.
   void guard_end_of_holds(const Deployment::Service& proxy, const std::string& host) {
     if (!is_selected(proxy.name, host)) {
-      return draft_.plan.notes.push_back(fmt::format(
-          "{}: proxy {} answers some routes with 503 until a deployment includes it", host, proxy.name));
+      return draft_.plan.notes.push_back(
+          {host,
+           fmt::format("proxy {} answers some routes with 503 until a deployment includes it", proxy.name)});
     }
     for (const auto& target : targets_of(proxy)) {
       if (const auto outdated = backlog_of(target).running; !outdated.empty()) {

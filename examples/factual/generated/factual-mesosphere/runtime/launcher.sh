@@ -18,6 +18,10 @@ def record_variables: {owner, recorded_digest: .digest, recorded_count: .instanc
 # Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
 def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
 
+# Turns the description of a changed field into a line of $work/changes; see state.sh. The field may select an image if
+# its path or its values mention one, because a value can be a list of objects.
+def field_change($path; $old; $new): if [$path, $old, $new] | tojson | contains("image") then . else "\t" + . end;
+
 # Outputs a shell assignment for each member of an object. True becomes `yes`, and false and null the empty string.
 def assignments: to_entries[] | "\(.key)=\(.value | if . == true then "yes" else . // "" | tostring end | @sh)";
 END_OF_RUNTIME_FILE
@@ -33,7 +37,12 @@ def without_internal_names:
   sub("^(labels\\.|Meta\\[)org\\.herdc\\.(?<name>[^]:]+)\\]?:"; "\(.name):")
   | sub(" [a-z.]+annotations\\.herdc/(?<name>[a-z]+):"; " \(.name):");
 
-$ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
+$ARGS.named + {
+  changes: (lines | map(ltrimstr("\t") | without_internal_names)),
+  keeps_images: (lines | length > 0 and all(startswith("\t"))),
+  drift: ($drift | lines),
+  notes: ($notes | lines)
+}
 | (.has_data, .claimable) |= (. != "")
 | .needed_volumes |= (. // "" | lines)
 | .hosts |= (. // "" | split(" "))
@@ -556,7 +565,7 @@ declared_count=''
 digest='' # of the other fields
 excuses=''
 
-# The decision. Its reasons are the lines of $work/changes.
+# The decision. Its reasons are the lines of $work/changes. One that cannot start another image begins with a tab.
 method=''  # keep, add, update in place, replace, restart, run, roll back or remove
 count=''   # the number of instances to submit
 drift=''   # explains why that is not the declared count
@@ -616,6 +625,9 @@ set_summary() { summary=$1; }
 add_changed_secret() { changed_secrets+=${changed_secrets:+ }$1; }
 
 add_change() { printf '%s\n' "$*" >>"$work/changes"; }
+
+# add_imageless_change TEXT: works like add_change for a change that cannot start another image.
+add_imageless_change() { add_change $'\t'"$1"; }
 
 has_source_changed() { [[ ${recorded_digest:-$digest} != "$digest" ]]; }
 
@@ -1216,11 +1228,13 @@ decide() {
     add_change 'the definition differs from the last submitted one'
   fi
   if [[ $mode == launch ]]; then
-    if [[ $owner != "$own_identity" ]]; then
-      add_change "owner: ${owner:+$(describe_owner "$owner") -> }$(describe_owner "$own_identity")"
+    if [[ -z $owner ]]; then # no deployment has checked its images
+      add_change "owner: $(describe_owner "$own_identity")"
+    elif [[ $owner != "$own_identity" ]]; then
+      add_imageless_change "owner: $(describe_owner "$owner") -> $(describe_owner "$own_identity")"
     fi
     if [[ ! -s $work/changes && $recorded_count != "$declared_count" ]]; then
-      add_change "recorded instances: ${recorded_count:-none} -> $declared_count"
+      add_imageless_change "recorded instances: ${recorded_count:-none} -> $declared_count"
     fi
     if [[ ! -s $work/changes && $recorded_excuses != "$excuses" ]]; then
       add_change "the recorded transient volumes or \`previous\` lines change"

@@ -181,10 +181,9 @@ def differences($desired):
   ([leaves([])] | from_entries) as $old | ([$desired | leaves([])] | from_entries) as $new
   | ([$old, $new] | add | keys[]) as $key
   | select($old[$key] != $new[$key] or ($old | has($key)) != ($new | has($key)))
-  | if $key | startswith("env.") then $key + " changed"
-    elif $old | has($key) | not then $key + ": none -> " + ($new[$key] | abbreviated)
-    elif $new | has($key) | not then $key + ": " + ($old[$key] | abbreviated) + " -> none"
-    else $key + ": " + ($old[$key] | abbreviated) + " -> " + ($new[$key] | abbreviated) end;
+  | def shown: if has($key) then .[$key] | abbreviated else "none" end;
+    if $key | startswith("env.") then $key + " changed"
+    else "\($key): \($old | shown) -> \($new | shown)" | field_change($key; $old[$key]; $new[$key]) end;
 END_OF_RUNTIME_FILE
 
 # ==== marathon/records.jq =============================================================================================
@@ -548,7 +547,7 @@ engine_compare() {
     update=''
   fi
   [[ $count != "$live_count" ]] || return 0
-  add_change "instances: $live_count -> $count"
+  add_imageless_change "instances: $live_count -> $count"
   update=${update:-instances}
 }
 

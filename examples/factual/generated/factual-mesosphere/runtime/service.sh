@@ -342,7 +342,10 @@ describe_state() {
   local id=$1 state=${container[$1.state]}
   case $state in
     running) printf 'running, health %s' "${2:-${container[$id.health]}}" ;;
-    exited | dead | restarting) printf '%s, %s' "$state" "${container[$id.exit_reason]}" ;;
+    exited | dead | restarting)
+      describe_exit "$id"
+      printf '%s, %s' "$state" "$REPLY"
+      ;;
     *) printf '%s' "$state" ;;
   esac
 }
@@ -1149,9 +1152,12 @@ die_of_damaged_copy() {
 # ==== service/container/changes.sh ====================================================================================
 # The list of differences between the host and the script, which explains an action to the user.
 
-changes=() # such as "memory: 256m -> 384m"
+changes=()         # such as "memory: 256m -> 384m"
+changed_secrets=() # the names of the secrets whose files are among those changes
 
-forget_changes() { changes=(); }
+forget_changes() { changes=() changed_secrets=(); }
+
+add_changed_secret() { changed_secrets+=("$1"); }
 
 add_change() { changes+=("$*"); }
 
@@ -1738,14 +1744,14 @@ find_input_changes() {
     key="${kind%s} $name"
     desired[$key]=$digest
     if [[ -z ${loaded[$key]+known} ]]; then
-      add_input_change "$key: new" "$mark"
+      add_input_change "$key" new "$mark"
     elif [[ ${loaded[$key]} != "$digest" ]]; then
-      add_input_change "$key: changed" "$mark"
+      add_input_change "$key" changed "$mark"
     fi
   done <<<"$desired_inputs"
   for key in "${!loaded[@]}"; do
     if [[ -z ${desired[$key]+known} ]]; then
-      add_input_change "$key: gone" "${startup_mark[$key]}"
+      add_input_change "$key" gone "${startup_mark[$key]}"
     fi
   done
 
@@ -1758,10 +1764,13 @@ find_input_changes() {
   ((${#changes[@]} > count))
 }
 
-# add_input_change CHANGE MARK: MARK is `startup` or empty.
+# add_input_change 'KIND NAME' HOW MARK: MARK is `startup` or empty.
 add_input_change() {
-  add_change "$1"
-  if [[ -n $2 ]]; then
+  add_change "$1: $2"
+  if [[ ${1%% *} == secret ]]; then
+    add_changed_secret "${1#* }"
+  fi
+  if [[ -n $3 ]]; then
     needs_restart=yes
   fi
 }
@@ -6383,6 +6392,7 @@ note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
 print_service_report() {
   report_string action "${1/adopt/replace}"
   report_list changes "${changes[@]}"
+  report_list changed_secrets "${changed_secrets[@]}"
   report_list abandons "${abandoned[@]}"
   report_list notes "${manual_steps[@]}"
   print_report service "$service"

@@ -94,7 +94,7 @@ class Host:
     def events(self, member):
         """Returns the values of one member in the earlier calls of `note`."""
         file = self.directory / "events"
-        events = parse_reports(file.read_text(encoding="utf-8")) if file.exists() else []
+        events = map(json.loads, file.read_text(encoding="utf-8").splitlines()) if file.exists() else []
         return [event[member] for event in events if member in event]
 
 

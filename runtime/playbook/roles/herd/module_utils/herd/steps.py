@@ -41,8 +41,7 @@ def find_steps(run):
 def find_login(step):
     """Returns the step that gives a running proxy its new password for Marathon before its update, or None."""
     proxy = step.resource
-    changes_login = any(change.startswith(f"secret {proxy.marathon_login}:") for change in step.report["changes"])
-    if not (changes_login and step.is_healthy):
+    if not (proxy.marathon_login in step.report["changed_secrets"] and step.is_healthy):
         return None
     login = Resource("login", proxy.name, proxy.hosts, files=[], secrets=[], command=[proxy.marathon_login])
     return Step(login, step.host, Report(), is_healthy=True, reasons=["take the new password of Marathon"])

@@ -24,11 +24,20 @@ from .cluster import Cluster, Refusal
 from .ledger_guards import check_ledger
 from .record_store import RecordStore
 from .removals import plan_removals
-from .reports import Report, parse_reports, printable
+from .reports import Members, Report, parse_reports, printable
 from .run import Examination, Run, Settings
 from .steps import find_steps, group_of
 
 __all__ = ["OPERATIONS", "Settings", "advance", "begin"]
+
+
+class TaskResult(Members):
+    """The answer of a host to a task. It has the members of Ansible, and those of an operation in host.py."""
+
+    NAMES = frozenset("""
+        item module_stderr msg rc stderr stdout unreachable
+        done examination failures is_explained lesser_failures messages operation stopped undeclared updated
+    """.split())
 
 
 def begin(settings):
@@ -53,7 +62,7 @@ def advance(directory, operation, answers):
     run = pickle.loads((directory / "run").read_bytes())
     result = {"changes": [], "starts_rollout": False}
     try:
-        answers = [Report(answer) for answer in answers]
+        answers = [TaskResult(answer) for answer in answers]
         result.update(OPERATIONS[operation](run, answers + list_missing_answers(run, operation, answers)))
     except Refusal as refusal:
         run.errors += refusal.args
@@ -72,7 +81,7 @@ def list_missing_answers(run, operation, answers):
     call = {"admit": "arrive", "accept": "check", "conclude": "judge", "end": "finish"}[operation]
     called = [host for caller in run.selected for host in run.plans[caller]["calls"][call]]
     answered = {answer["item"] for answer in answers}
-    return [Report(item=host, msg=f"Ansible has not run `{call}` there; check the variables of that host")
+    return [TaskResult(item=host, msg=f"Ansible has not run `{call}` there; check the variables of that host")
             for host in called if host not in answered]
 
 
@@ -251,7 +260,7 @@ def conclude(run, answers):
         run.notes += [*answer["messages"], *(f"warning: {line}" for line in answer["lesser_failures"])]
         failures += answer["failures"]
         for name in answer["undeclared"]:
-            if not any(line.startswith(f"{name} on ") for line in run.omissions):
+            if not any(copy.name == name and copy.is_omitted for copy in run.copies):
                 run.omissions.append(f"{name} is no longer declared, but its scheduler could not be asked at first; "
                                      "run the playbook again to remove it.")
     if not run.is_accepted:

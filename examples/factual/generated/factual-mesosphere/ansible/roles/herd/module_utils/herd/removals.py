@@ -15,6 +15,7 @@ class Copy:
     has_data: bool = False  # a removal would delete data, or leave it in an anonymous volume
     launcher: Resource = None
     id: str = ""  # of an app
+    is_omitted: bool = False  # `run.omissions` says why it stays
 
     @property
     def tags(self):
@@ -40,6 +41,7 @@ def plan_removals(run):
             run.notes.append(f"{copy} is no longer declared; a run without --limit and --tags removes it.")
             continue
         obstacle = obstacle_to_removal(run, copy)
+        copy.is_omitted = obstacle is not None or copy.has_data
         if obstacle is not None:
             run.omissions.append(f"{copy} is no longer declared, but was not removed: {obstacle}.")
             continue
