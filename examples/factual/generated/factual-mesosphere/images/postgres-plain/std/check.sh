@@ -101,13 +101,17 @@ check_backup_files() { # INFO
 
 # Prints the WAL segment of a position, and the later ones that the server regards as archived. A segment in which the
 # timeline changes belongs to the new timeline.
+#
+# A restore may stop before the timeline that it follows has begun. The history then lists that timeline too, with an
+# end before its beginning, so an ancestor counts only up to the earliest of the later forks.
 list_archived_segments() { # LSN
   query --set=start="$1" <<'END'
 WITH server AS (
   SELECT setting::int AS size, pg_current_wal_lsn() AS lsn, left(pg_walfile_name(pg_current_wal_lsn()), 8) AS timeline
   FROM pg_settings WHERE name = 'wal_segment_size'
 ), ancestors AS (
-  SELECT upper(lpad(to_hex(line[1]::int), 8, '0')) AS timeline, div(line[2]::pg_lsn - '0/0', size) AS ends_in
+  SELECT upper(lpad(to_hex(line[1]::int), 8, '0')) AS timeline,
+    min(div(line[2]::pg_lsn - '0/0', size)) OVER (ORDER BY line[1]::int DESC) AS ends_in
   FROM server,
     regexp_matches(pg_read_file(format('pg_wal/%s.history', timeline), 0, 1000000, true), '^(\d+)\t(\S+)', 'gn') line
 ), segments AS (
