@@ -141,11 +141,13 @@ with open(state / "calls", "a") as calls:
                             "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
 extra = json.loads(read(f"{operation}.json") or "{}")
 time.sleep(extra.get("seconds", 0))
+if "builds" in files:
+    write("builds", read("builds") + files["builds"].decode())
 match None if "status" in extra else operation:
     case "identify":
         report("host", record=read("record") and hashlib.sha256(read("record").encode()).hexdigest(),
                revision=read("revision")[3:15])
-    case "record" | "revision": print(read(operation), end="")
+    case "builds" | "record" | "revision": print(read(operation), end="")
     case "store_revision": write("revision", files["revision"].decode())
     case "store_record": write("record", files["record"].decode())
     case "find_unstarted":

@@ -2,6 +2,7 @@
 
 #include "tools/cli/remote.h"
 #include "tools/deploy/checkout/ancestry.h"
+#include "tools/deploy/checkout/builds.h"
 
 /// What `herdc rollback` passes to `herdc deploy`.
 namespace herdc::cli {
@@ -15,10 +16,11 @@ struct Restoration {
   std::map<std::string, deploy::Deployment::Secret> secrets;
   /// Those of the current version, so that a key that was removed stays invalid.
   std::optional<std::string> signers;
-  std::vector<sema::Lock> later_locks;  ///< see `deploy::CommittedVersion`
+  deploy::EarlierBuilds builds;
 };
 
-/// Deploys `project` with the images that are recorded for it, and writes no file. Returns the exit status.
+/// Deploys `project` with the images that are recorded for it, and those of the present library. Writes no
+/// file that git tracks. Returns the exit status.
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
                     Environment& environment);
 

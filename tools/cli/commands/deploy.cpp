@@ -121,14 +121,17 @@ class DeployCommand {
   }
 
   int restore(const Restoration& restoration) {
-    if (!checkout_.compile() || !check_options() ||
+    if (!compile_earlier_version() || !check_options() ||
         !check(deploy::require_present_hosts(remote_.scope().cluster.hosts, restoration.hosts,
-                                             options_.remote.former_hosts)) ||
-        !find_earlier_builds(restoration)) {
+                                             options_.remote.former_hosts))) {
       return stop(exit_fatal);
     }
+    builds_.open();
+    if (!builds_.use_earlier_builds(restoration.builds)) return stop(exit_fatal);
+
     logins_.add(checkout_.cluster().model);
     auto sources = deploy::needed_secrets(remote_.scope());
+    if (!checkout_.outdated_images().empty()) sources.merge(logins_.password_sources());
     for (auto& [name, source] : sources) {
       if (!restoration.secrets.contains(name)) {
         fail(fmt::format("that version needs the secret `{}`; declare it again in the current source", name));
@@ -139,7 +142,7 @@ class DeployCommand {
     auto ancestry = with_options(restoration.ancestry);
     ancestry.restored = restoration.entry.commit;
     if (!reach_hosts(sources) || (has_logins() && !log_in(ancestry))) return stop(exit_findings);
-    return roll_out(restoration.entry, ancestry);
+    return provide_outdated_images() ? roll_out(restoration.entry, ancestry) : stop(exit_fatal);
   }
 
  private:
@@ -203,23 +206,23 @@ class DeployCommand {
     return identities.has_value();
   }
 
-  bool find_earlier_builds(const Restoration& restoration) {
-    using Contexts = deploy::Checkout::Contexts;
-    builds_.open();
-    if (restoration.entry.restores.empty()) {  // a commit
-      return checkout_.find_outdated_images() && builds_.use_signed_builds() &&
-             checkout_.use_builds_from(restoration.later_locks) &&
-             checkout_.require_recorded_builds(Contexts::complete);
-    }
-    return checkout_.require_recorded_builds(Contexts::placeholders);
+  bool compile_earlier_version() {
+    if (checkout_.compile()) return true;
+    return checkout_.has_errors() &&
+           fail(
+               "this herdc cannot compile that version\n"
+               "Undo the unwanted commits with `git revert`, and deploy the result. If that brings back a "
+               "removed spelling, first take its step from the section \"Upgrading\" of the changelog.");
   }
 
   bool provide_files_and_images() {
     if (!checkout_.generate()) return false;
     builds_.open();
-    if (!builds_.use_signed_builds() || !builds_.use_shared_builds() || !builds_.forget_lost_builds()) {
-      return false;
-    }
+    return builds_.use_signed_builds() && builds_.use_shared_builds() && builds_.forget_lost_builds() &&
+           provide_outdated_images();
+  }
+
+  bool provide_outdated_images() {
     return options_.dry_run ? checkout_.preview_builds()
                             : checkout_.outdated_images().empty() || build_images();
   }

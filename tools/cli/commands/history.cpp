@@ -73,6 +73,7 @@ class RollbackCommand {
     auto status = connect();
     if (status) status = choose_version();
     if (!status) return report_fatal(status.failure().message, environment_);
+    restoration_.builds.later_locks.push_back(current_->compilation.lock);
     const int result = deploy_restored(restored_, restoration_, remote_, options_, environment_);
     if (!options_.dry_run && (result == exit_success || has_completed_steps())) advise();
     return result;
@@ -170,11 +171,13 @@ class RollbackCommand {
     auto version = deploy::open_commit(project_.root, commit, current_sources_, git_notes_, environment_);
     if (!version) return version.failure();
     restored_.files = std::move(version->files);
-    restoration_.later_locks = std::move(version->later_locks);
+    restoration_.builds.later_locks = std::move(version->later_locks);
     compile_project(restored_, options_, environment_);  // the notes are about the files that it reads
     if (!git_notes_.empty()) {
-      return Failure{fmt::format("cannot reproduce the files of that commit; check it out and deploy it: {}",
-                                 git_notes_.front())};
+      return Failure{
+          fmt::format("cannot reproduce the files of that commit: {}\n"
+                      "Undo the later commits with `git revert`, and deploy the result.",
+                      git_notes_.front())};
     }
     restoration_.entry.commit = commit;
     restoration_.entry.is_modified = false;
@@ -188,8 +191,16 @@ class RollbackCommand {
   }
 
   Status use_copy(const HistoryEntry& entry, const deploy::LocalHistory& local) {
-    auto snapshot = local.sources(entry);
+    // Prefer the original to the copy of a rollback, in which a build may have another reference.
+    const auto own = local.entries();
+    const auto original = std::ranges::find_if(own, [&](const auto& other) {
+      const bool is_same = entry.restores.empty() ? other.id == entry.id : other.sources == entry.sources;
+      return is_same && other.restores.empty() && other.has_succeeded() && !other.is_partial;
+    });
+    auto snapshot = local.sources(original != own.end() ? *original : entry);
     if (!snapshot) return snapshot.failure();
+    restoration_.builds.has_contexts = false;
+    restoration_.builds.was_in_service = original != own.end();
     snapshot_ = std::move(*snapshot);
     restored_.entry = snapshot_.sources.entry;
     restored_.files = deploy::open_sources(snapshot_.sources);

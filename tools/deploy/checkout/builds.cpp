@@ -38,8 +38,8 @@ Result<std::string> choose_builder(const Scope& scope, const std::string& archit
                   architecture, local)};
 }
 
-Words build_options(const Checkout& checkout, const Deployment& cluster, const BuildRequest& request) {
-  Words options = {"--outdated", "--project=" + checkout.project().root};
+Words build_options(const std::string& project, const Deployment& cluster, const BuildRequest& request) {
+  Words options = {"--outdated", "--project=" + project};
   if (cluster.has_registry) options.emplace_back("--push");
   if (!request.network.empty()) options.push_back("--network=" + request.network);
   return options;
@@ -137,6 +137,52 @@ bool ImageBuilds::keep_only_new_builds(Names keys) {
     }
   }
   return checkout_.write_builds(builds);
+}
+
+// --- The builds of an earlier version ---
+
+std::vector<pin::OutdatedBuild> ImageBuilds::outdated_own_images() const {
+  auto builds = checkout_.outdated_images();
+  std::erase_if(builds, [&](const auto& build) {
+    const auto& context = cluster().images.contexts.at(build.image);
+    return cluster().model[build.image].library && !context.reads_checkout && context.secrets.empty();
+  });
+  return builds;
+}
+
+/// The source is the same as then, so only herdc can have changed a reference, as by a new parent from the
+/// library.
+bool ImageBuilds::keep_own_builds() {
+  auto builds = cluster().model.builds;
+  for (const auto& [id, architecture, key] : outdated_own_images()) {
+    const auto build = builds.find(key);
+    if (build == builds.end()) continue;
+    gate_.trust_deployed(key, build->second);
+    build->second.reference = cluster().images.contexts.at(id).reference;
+  }
+  return checkout_.use_builds(builds);
+}
+
+bool ImageBuilds::use_earlier_builds(const EarlierBuilds& earlier) {
+  no_contexts_.emplace();
+  if (!earlier.has_contexts) checkout_.ignore_contexts();
+  if (!checkout_.find_outdated_images()) return false;
+
+  auto locks = earlier.later_locks;
+  if (earlier.has_contexts) {
+    if (!use_signed_builds()) return false;
+  } else if (signed_) {  // without the contexts, a signed build of other code could replace a recorded one
+    locks.emplace(locks.begin())->builds[cluster().tree.name] = signed_->select(cluster(), {});
+  }
+  if (!checkout_.use_builds_from(locks) || (earlier.was_in_service && !keep_own_builds())) return false;
+
+  const auto missing = keys_of(outdated_own_images());
+  return missing.empty() ||
+         check(Failure{fmt::format(
+             "{} no up-to-date build of {}; undo the later commits with `git revert`, and deploy the result",
+             signed_ ? "for that version, the hosts have"
+                     : "herd.lock of that version and of the next ones has",
+             enumerate(missing))});
 }
 
 // --- Lost images ---
@@ -238,8 +284,9 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   if (!admit_parents(builds, hosts)) return false;
 
   emit_(Event::phase(title));
+  const auto project = no_contexts_ ? no_contexts_->path() : checkout_.project().root;
   const ImageBuild build{.directory = checkout_.build_directory(),
-                         .options = build_options(checkout_, hosts.scope.cluster, request),
+                         .options = build_options(project, hosts.scope.cluster, request),
                          .secrets = request.secrets,
                          .host = *host,
                          .parents = parents_of(builds),

@@ -19,6 +19,15 @@ struct BuildRequest {
   std::function<bool(const std::string& question)> ask = {};
 };
 
+/// What a rollback knows about the builds of the version that it restores.
+struct EarlierBuilds {
+  /// Later versions of herd.lock, oldest first. The last one is that of the present source.
+  std::vector<sema::Lock> later_locks = {};
+  bool has_contexts = true;  ///< false for the local copy of a deployment
+  /// This machine has deployed the whole version, with the builds of its herd.lock.
+  bool was_in_service = false;
+};
+
 /// Gives each image of a checkout a build. New builds are recorded in herd.lock, or else signed if the
 /// project has herd.signers. A method that returns false has printed an error, or was interrupted or
 /// declined.
@@ -35,6 +44,9 @@ class ImageBuilds {
   bool use_signed_builds();
   /// Records the builds that other environments have of the outdated images, unless builds are signed.
   bool use_shared_builds();
+  /// Finds the builds of an earlier version. Only images of the library may remain outdated: the present
+  /// library has their files, whereas those of the project's own images may be gone.
+  bool use_earlier_builds(const EarlierBuilds& earlier);
   /// If the project signs its builds, counts one as outdated if its image is needed, but is not available
   /// anywhere, or if it is the unsigned parent of a new build.
   bool forget_lost_builds();
@@ -53,6 +65,10 @@ class ImageBuilds {
  private:
   const pipeline::Cluster& cluster() const { return checkout_.cluster(); }
   bool check(const Status& status) const;
+  /// Returns the outdated builds that a rollback cannot make from the library alone.
+  std::vector<pin::OutdatedBuild> outdated_own_images() const;
+  /// Lets those keep the builds that herd.lock has under another reference.
+  bool keep_own_builds();
   /// Returns the recorded images that `builds` are built on.
   std::vector<Deployment::Image> parents_of(const std::vector<pin::OutdatedBuild>& builds) const;
   /// Returns the keys of those of `images` that neither this machine, nor the registry, nor a host has.
@@ -69,6 +85,8 @@ class ImageBuilds {
   const std::function<Hosts()> hosts_;
   const EventSink& emit_;
   Environment& environment_;
+  /// In a rollback, a build gets this empty directory instead of the working tree, which has another version.
+  std::optional<platform::TemporaryDirectory> no_contexts_;
   ImageSuppliers suppliers_;
   std::optional<SignedBuilds> signed_;
   std::optional<Builds> locked_;  ///< the builds that the file herd.lock had at `open`

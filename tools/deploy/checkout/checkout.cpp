@@ -231,27 +231,16 @@ bool Checkout::generate() {
 // --- Images ---
 
 bool Checkout::find_outdated_images() {
+  if (ignores_contexts_) {
+    trust_recorded_builds(*cluster_);
+    outdated_ = pin::unrecorded_builds(*cluster_);
+    return true;
+  }
   const Wait wait(observer_.emit, "", hashing_activity);
   auto images = pin::outdated_builds(project_, *cluster_);
   if (!images) return fail(images.failure().message);
   outdated_ = std::move(*images);
   return true;
-}
-
-bool Checkout::require_recorded_builds(Contexts contexts) {
-  if (contexts == Contexts::placeholders) {
-    trust_recorded_builds(*cluster_);
-  } else if (!find_outdated_images()) {
-    return false;
-  }
-  const auto builds = pin::unrecorded_builds(cluster());
-  return builds.empty() ||
-         fail(fmt::format(
-             "{} no up-to-date build of {}; roll back on the machine that deployed it, or check the "
-             "version out and deploy it",
-             settings_.signers ? "for that version, the hosts have"
-                               : "herd.lock of that version and of the next commits has",
-             enumerate(keys_of(builds))));
 }
 
 bool Checkout::write_builds(const std::map<std::string, model::Build>& builds) {

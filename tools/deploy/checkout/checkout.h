@@ -43,6 +43,8 @@ class Checkout {
   const Settings& settings() const { return settings_; }
   /// Returns whether the last compilation has succeeded.
   bool is_compiled() const { return cluster_ != nullptr; }
+  /// Returns whether the last compilation has found errors in the source.
+  bool has_errors() const { return run_ != nullptr && run_->sink.has_errors(); }
   /// Each returns a part of the last compilation, which must have succeeded.
   const tools::CompiledProject& compiled() const;
   const pipeline::Cluster& cluster() const;
@@ -65,10 +67,8 @@ class Checkout {
   /// Reads the build contexts, and sets `outdated_images`.
   bool find_outdated_images();
   const std::vector<pin::OutdatedBuild>& outdated_images() const { return outdated_; }
-  enum class Contexts { complete, placeholders };
-  /// Requires a build of each image in herd.lock, for a version that cannot be built again. If the build
-  /// contexts are `placeholders`, they are not compared with the builds.
-  bool require_recorded_builds(Contexts contexts);
+  /// Stops comparing the build contexts with the builds, for sources that have only placeholders of them.
+  void ignore_contexts() { ignores_contexts_ = true; }
   /// Requires that herd.lock and the generated files are up to date, for `--locked`. That includes the
   /// builds, unless they are signed.
   bool require_up_to_date() const;
@@ -109,6 +109,7 @@ class Checkout {
   Environment& environment_;
   /// If set, changes of herd.lock and the generated files are not written.
   bool is_in_memory_ = settings_.is_dry_run;
+  bool ignores_contexts_ = false;
   std::optional<platform::TemporaryDirectory> temporary_;  ///< set for signed builds
   tools::Project collected_;                               ///< `project_`, read through `collector_`
   SourceCollector* collector_ = nullptr;                   ///< the files of `collected_`

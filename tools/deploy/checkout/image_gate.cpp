@@ -48,12 +48,15 @@ Status ImageGate::check(const std::string& key, const NewImage& wanted, ImageArc
   if (image.id.empty()) return advise_rebuild("it has no recorded build", image);
   if (signatures_) return require_signature(key, image);
 
-  if (auto audited = require_audit(image, archives); !audited) return audited;
+  if (!deployed_.contains(key)) {
+    if (auto audited = require_audit(image, archives); !audited) return audited;
+  }
   return wanted.is_scheduled ? require_digest(image) : success();
 }
 
 Status ImageGate::require_signature(const std::string& key, const Deployment::Image& image) {
-  if (signatures_->is_signed(key, checkout_.cluster().model.builds.at(key))) return success();
+  const auto& builds = deployed_.contains(key) ? deployed_ : checkout_.cluster().model.builds;
+  if (signatures_->is_signed(key, builds.at(key))) return success();
   return Failure{
       fmt::format("no key in {} has signed its build {}\nRemove the entry from `images` in herd.lock, and "
                   "run `herdc build`. "

@@ -28,6 +28,9 @@ class ImageGate {
 
   /// Accepts the digest of a build that this command has pushed, perhaps to a registry that only hosts reach.
   void trust_push(const model::Build& build);
+  /// Accepts a build that this machine has deployed before, under whatever reference it has today. The audit
+  /// would need the Dockerfiles of the herdc that made it. Its signature is still required.
+  void trust_deployed(const std::string& key, const model::Build& build) { deployed_[key] = build; }
 
  private:
   Status check(const std::string& key, const NewImage& wanted, ImageArchives& archives);
@@ -41,6 +44,7 @@ class ImageGate {
   const EventSink& emit_;
   Environment& environment_;
   tools::PassedAudits passed_;
+  Builds deployed_;                   ///< see `trust_deployed`
   tools::Expectations expectations_;  ///< of the compilation that `admit` checks
 };
 
