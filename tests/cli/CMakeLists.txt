@@ -8,7 +8,7 @@ set(sweep build/many_apps check/corpus check/evil check/fixes check/hostile feat
           plan/literals)
 
 file(GLOB subjects CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.py */*.py)
-list(FILTER subjects EXCLUDE REGEX ^helpers/)
+list(FILTER subjects EXCLUDE REGEX "^helpers/|/__init__")
 list(TRANSFORM subjects REPLACE "\\.py$" "")
 list(REMOVE_ITEM subjects importing/compose) # integration/import runs it with the real Compose
 foreach(subject IN LISTS subjects)
