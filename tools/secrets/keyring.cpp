@@ -8,6 +8,7 @@
 #include "compiler/support/platform/random.h"
 #include "compiler/support/platform/state_directory.h"
 #include "compiler/support/platform/streams.h"
+#include "tools/secrets/key_note.h"
 #include "tools/secrets/secrets.h"
 
 namespace herdc::remote {
@@ -82,7 +83,21 @@ std::string Keyring::path_of(const std::string& id) const {
   return fmt::format("{}/keys/{}", directory ? *directory : "~/.config/herdc", id);
 }
 
-Result<VaultKey> Keyring::create_key(const std::string& project) const {
+std::vector<std::string> Keyring::files_of(const VaultKey& key) const {
+  std::vector<std::string> named, others;
+  for (const auto& directory : config_directories(environment_)) {
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(directory + "/keys", ignored)) {
+      if (!entry.is_regular_file(ignored)) continue;
+      const auto text = platform::read_file(entry.path());
+      if (!text || trim(*text, " \t\r\n") != key.password) continue;
+      (entry.path().filename() == key.id ? named : others).push_back(entry.path());
+    }
+  }
+  return named.empty() ? others : named;
+}
+
+Result<VaultKey> Keyring::create_key(const std::string& project, const std::string& environment_name) const {
   constexpr std::size_t key_digits = 64;
   const auto configuration = platform::config_directory(environment_);
   if (!configuration) return configuration.failure();
@@ -101,6 +116,7 @@ Result<VaultKey> Keyring::create_key(const std::string& project) const {
   const VaultKey key{platform::random_hex(model::key_id_digits), platform::random_hex(key_digits)};
   const auto created = platform::create_file({*configuration, "keys/" + key.id}, key.password + "\n", 0600);
   if (!created) return created.failure();
+  KeyNote(path_of(key.id)).record(environment_name);
   const auto directory = platform::Directory::open(*configuration + "/keys");
   if (!directory) return directory.failure();
   if (const auto synced = directory->sync_file_system(); !synced) return synced.failure();

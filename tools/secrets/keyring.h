@@ -24,8 +24,13 @@ class Keyring {
   /// Returns the file of a key in the user's configuration directory, for messages.
   std::string path_of(const std::string& id) const;
 
-  /// Creates a random key, and returns once it is on the disk. Fails if it would be in `project`.
-  Result<VaultKey> create_key(const std::string& project) const;
+  /// Returns the files in the directories of the keys that contain `key`, however it has reached herdc: those
+  /// that have its ID as their name, or else all others.
+  std::vector<std::string> files_of(const VaultKey& key) const;
+
+  /// Creates a random key for an environment, and returns once it is on the disk. Fails if it would be in
+  /// `project`.
+  Result<VaultKey> create_key(const std::string& project, const std::string& environment_name) const;
 
  private:
   std::vector<std::string> password_files_;

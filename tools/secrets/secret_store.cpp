@@ -11,6 +11,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/random.h"
+#include "tools/secrets/key_note.h"
 
 namespace herdc::remote {
 
@@ -92,7 +93,27 @@ Result<SecretStore::Decrypted> SecretStore::decrypt() const {
       return Failure{fmt::format("{} has the same key as {}; {}", path(), name, model::shared_key_hint)};
     }
   }
+  if (const auto own = require_own_key(result.key); !own) return own.failure();
   return result;
+}
+
+Result<SecretStore::Decrypted> SecretStore::decrypt_and_claim_key() const {
+  auto decrypted = decrypt();
+  if (!decrypted) return decrypted;
+  for (const auto& file : keyring_->files_of(decrypted->key)) KeyNote(file).record(environment_);
+  return decrypted;
+}
+
+Status SecretStore::require_own_key(const VaultKey& key) const {
+  for (const auto& file : keyring_->files_of(key)) {
+    const KeyNote note(file);
+    if (note.admits(environment_)) continue;
+    return Failure{fmt::format(
+        "{} has the key of the environment {}, so it may hold the secrets of that environment; if you have "
+        "renamed the environment yourself, delete {} and try again; otherwise restore the file from git",
+        path(), enumerate(note.environments()), note.path())};
+  }
+  return success();
 }
 
 Failure SecretStore::key_failure(const std::vector<std::string>& tried) const {
@@ -121,7 +142,7 @@ Result<Secrets> SecretStore::get(const std::set<std::string>& names) const {
                                model::secret_command("generate", environment_))};
   }
   if (names.empty()) return Secrets{};
-  auto decrypted = decrypt();
+  auto decrypted = decrypt_and_claim_key();
   if (!decrypted) return decrypted.failure();
   std::erase_if(decrypted->values, [&](const auto& entry) { return !names.contains(entry.first); });
   return std::move(decrypted->values);
@@ -130,7 +151,7 @@ Result<Secrets> SecretStore::get(const std::set<std::string>& names) const {
 // --- Writing ---
 
 Result<VaultKey> SecretStore::present_key() const {
-  const auto decrypted = decrypt();
+  const auto decrypted = decrypt_and_claim_key();
   if (!decrypted) return decrypted.failure();
   return decrypted->key;
 }
@@ -142,7 +163,7 @@ Status SecretStore::require_key() const {
 }
 
 Result<VaultKey> SecretStore::create_key() {
-  auto key = keyring_->create_key(destination_.root);
+  auto key = keyring_->create_key(destination_.root, environment_);
   if (key) new_key_id_ = key->id;
   return key;
 }
@@ -168,6 +189,7 @@ Status SecretStore::set(const Secrets& values) {
 
 Status SecretStore::rekey() {
   if (file_.values().empty()) return Failure{path() + " has no values, so it has no key"};
+  // The old key is not claimed, because a second file that shares it needs it for its own new key.
   const auto decrypted = decrypt();
   if (!decrypted) return decrypted.failure();
   const auto key = create_key();

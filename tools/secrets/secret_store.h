@@ -9,7 +9,8 @@ namespace herdc::remote {
 /// Decrypts and changes the secrets file of one environment. No failure contains a value or a key.
 ///
 /// One key must decrypt all values of the file, and must not be that of another environment. Otherwise a
-/// branch could paste a secret of production into the file of staging, and have it deployed there.
+/// branch could paste a secret of production into the file of staging, and have it deployed there. The other
+/// files of the project and the `KeyNote` show whose key it is.
 ///
 /// A new key is on the disk before any value needs it, and the file is replaced atomically. So a process that
 /// is killed loses nothing.
@@ -49,6 +50,10 @@ class SecretStore {
 
   /// Finds the key of the file, which must have values, and decrypts all of them.
   Result<Decrypted> decrypt() const;
+  /// Works like `decrypt`, and notes the environment beside a key that has no note yet.
+  Result<Decrypted> decrypt_and_claim_key() const;
+  /// Fails if the note of `key` names only other environments.
+  Status require_own_key(const VaultKey& key) const;
   /// Returns a password that decrypts at least one value.
   Result<std::string> find_password() const;
   Failure key_failure(const std::vector<std::string>& tried) const;

@@ -389,6 +389,67 @@ class Environments(Project):
         self.write(self.STAGING, production.replace(key_label(production), key_label(staging)))
         self.assert_staging_is_refused("the same key", *passwords, code=1)
 
+    def notes(self):
+        return {path: path.read_text() for path in self.state.glob("config/herdc/keys/.*.environment")}
+
+    def rename_production(self):
+        (self.directory / "herd.secrets.production.yml").replace(self.directory / self.STAGING)
+
+    def test_a_renamed_file_is_not_deployed(self):
+        production, _, passwords = self.generate_both()
+        self.assertEqual(sorted(self.notes().values()), ["production\n", "staging\n"])
+        self.rename_production()
+        message = "has the key of the environment production"
+        self.assert_staging_is_refused(message, code=1)
+        self.assertIn(message, self.set("token", "x", "--env=staging", code=2).err)
+        self.write(self.STAGING, production.replace(key_label(production), ";0123456789abcdef"))
+        self.assert_staging_is_refused(message, *passwords, code=1)
+
+    def test_the_step_for_a_deliberate_rename(self):
+        self.generate_both()
+        value = self.get("token", "--env=production")
+        self.rename_production()
+        note = re.search(r"delete (\S+) and", self.secret("get", "token", "--env=staging", code=2).err)[1]
+        os.remove(note)
+        self.assertEqual(self.get("token", "--env=staging"), value)
+        self.assertEqual(list(self.notes().values()), ["staging\n"] * 2)
+
+    def test_a_key_without_a_note_gets_it_at_its_first_use(self):
+        self.generate_both()
+        keys = self.keys()
+        for note in self.notes():
+            note.unlink()
+        self.secret("get", "token", "--env=production")
+        self.assertEqual((list(self.notes().values()), self.keys()), (["production\n"], keys))
+        self.rename_production()
+        self.assert_staging_is_refused("the environment production", code=1)
+
+    def test_the_old_and_the_new_key_of_a_rekey_keep_their_environment(self):
+        before = self.generate_both()[0]
+        self.secret("rekey", "--env=production")
+        self.rename_production()
+        self.assert_staging_is_refused("the environment production", code=1)
+        self.write(self.STAGING, before)
+        self.assert_staging_is_refused("the environment production", code=1)
+
+    def test_a_key_needs_no_note(self):
+        self.secret("generate", "--env=staging")
+        [(path, key)], [note] = self.keys().items(), self.notes()
+        note.unlink()
+        note.mkdir()  # not even root can write it
+        self.assertEqual(self.secret("get", "token", "--env=staging").err, "")
+        shutil.rmtree(self.state / "config")
+        self.secret("get", "token", "--env=staging", HERD_VAULT_KEY=key)
+        self.assertFalse(path.parent.exists())
+
+    def test_a_note_can_name_the_environments_of_two_projects(self):
+        self.secret("generate", "--env=production")
+        [note] = self.notes()
+        note.write_text("production\nstaging\n")
+        self.secret("get", "token", "--env=production")
+        self.rename_production()
+        self.secret("get", "token", "--env=staging")
+
     def test_a_shared_key_leads_to_the_upgrade_step(self):
         self.write(self.STAGING, self.generate_both()[0])
         step = '"Two secrets files with one key" in docs/changelog.md'
