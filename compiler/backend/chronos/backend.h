@@ -22,7 +22,11 @@ bool claims(const model::Model& model, const model::Declaration& declaration);
 /// Reports two Chronos apps with the same jobs in ZooKeeper, which each launcher would prune from the other.
 void check_shared_state(const model::Model& model, DiagnosticSink& sink);
 
-inline constexpr std::array model_rules = {checks::Rule{"chronos-state", check_shared_state}};
+/// Reports the variables with which the library's image would put a password into the process list.
+void check_process_list(const model::Model& model, DiagnosticSink& sink);
+
+inline constexpr std::array model_rules = {checks::Rule{"chronos-state", check_shared_state},
+                                           checks::Rule{"chronos-process-list", check_process_list}};
 
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;

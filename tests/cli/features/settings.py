@@ -16,6 +16,15 @@ service db from std.postgres.server {{ on = "ops1", {SIZE}, password = token }}
 image own {{ base = std.postgres.image }}
 service maps {{ image = own, on = "ops2", {SIZE} }}
 """
+CHRONOS = f"""\
+secret token {{ from_env = "TOKEN" }}
+service zookeeper from std.zookeeper.server {{ on = ops, {SIZE} }}
+service master from std.mesos.master {{ on = ops, {SIZE}, zookeeper = zookeeper }}
+service marathon from std.marathon.server {{ on = ops, {SIZE}, zookeeper = zookeeper, masters = master }}
+slaves cattle {{ hosts = "cow1", address = "10.0.1.1", masters = master }}
+app chronos from std.chronos.app {{ FIELDS {SIZE}, zookeeper = zookeeper, masters = master, api_login = login }}
+secret login {{ from_env = "LOGIN" }}
+"""
 
 
 class Settings(Case):
@@ -56,6 +65,29 @@ class Settings(Case):
                 result = self.build(**{service: entry})
                 self.assertEqual(result.err.count("error["), 1, result.err)
                 self.assertIn(f"error[{code}]", result.err)
+
+    def test_no_password_of_chronos_becomes_an_argument(self):
+        password = "mail_password = token"
+        for settings, variables, errors in (
+                (f'{password}, mail_from = "The Cron"', "", 1),
+                (f'{password}, mesos_role = ""', "", 1),
+                (rf'{password}, user = "a\tb"', "", 1),
+                (password, 'CHRONOS_CLUSTER_NAME = "two words"', 1),
+                ("", "CHRONOS_JAVA_OPTIONS = token", 1),
+                (f'{password}, mail_from = "cron@example.com", mail_ssl = true', "", 0),
+                ('ssl_keystore_password = token, mail_from = "The Cron"', "", 0),
+                (password, 'CHRONOS_CLUSTER_NAME = "", CHRONOS_JAVA_OPTIONS = "-Xss1m -Xms1g"', 0)):
+            with self.subTest(settings=settings, variables=variables):
+                fields = f"settings {{ {settings} }}, env {{ {variables} }},"
+                result = self.check_chronos(fields)
+                self.assertEqual((result.code, result.err.count("error[HERD3043]")), (errors, errors), result)
+        allowed = 'env { CHRONOS_JAVA_OPTIONS = token }, allow HERD3043 because "a test",'
+        self.assert_code(self.check_chronos(allowed), 0)
+
+    def check_chronos(self, fields):
+        self.lock_stack()
+        self.cluster(more=CHRONOS.replace("FIELDS", fields))
+        return self.herdc("check")
 
     def test_third_party_image(self):
         image = (

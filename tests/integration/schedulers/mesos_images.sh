@@ -184,6 +184,9 @@ has LIBPROCESS_ADVERTISE_IP=10.66.0.11
 has MESOSPHERE_HTTP_CREDENTIALS=admin:pw # and not among the arguments
 flags='--master zk://10.66.0.1:2181/mesos --zk_hosts 10.66.0.1:2181 --http_port 31000 --hostname cow1'
 has "$flags --reconciliation_interval 1" # in a file, which keeps passwords out of the process list
+settings+=('SETTING_mail_password=two words')
+if chronos || ! grep -q 'process list' "$WORK/out"; then fail "Chronos has started: $(<"$WORK/out")"; fi
+unset 'settings[-1]'
 settings+=('CHRONOS_CLUSTER_NAME=two words')
 chronos || fail "$(<"$WORK/out")"
 has "arguments: -jar /chronos/chronos.jar $flags --cluster_name two words --reconciliation_interval 1"

@@ -79,6 +79,10 @@ fi
 # seconds.
 : "${SETTING_reconciliation_interval:=1}"
 for name in "${!SETTING_@}"; do
+  # herdc reports the other flags that do not fit into the file below, but it does not know the value of a secret.
+  if [[ $name =~ _(password|credentials|auth)$ && ${!name} =~ [[:space:]] ]]; then
+    die "the setting ${name#SETTING_} contains white space, so the process list would show it; choose another value"
+  fi
   case ${!name} in
     true) flags+=("--${name#SETTING_}") ;;
     false) ;;
