@@ -1,12 +1,15 @@
 """The Compose project of `herdc up`. tests/integration/commands/compose.sh runs it on a real engine."""
 import os
+import pty
 import re
+import select
 import shutil
+import subprocess
 import tempfile
 
 import yaml
 
-from herdc import ROOT, Case, main
+from herdc import HERDC, ROOT, Case, main
 
 SERVICE = """
 service {name} {{
@@ -176,43 +179,19 @@ ports { redis = { listen = 6379, service = 10001 } } }
         for field in 'network = "host"', "privileged", "devices", "dns", "docker_flags", "log.driver":
             self.assertIn(f"Ignores `{field}`: api\n", self.result.err)
 
-    def test_secrets_are_only_in_a_private_directory_until_down(self):
-        self.cluster(more='secret token { from_env = "TOKEN" }'
-                     + service("api", "secrets = [token]\nenv { T = token }"))
-        missing = self.without_docker("up")
-        self.assert_code(missing, 2)
-        self.assertIn("TOKEN is not set", missing.err)
-        self.assert_code(self.without_docker("up", TOKEN="hunter2"), 0)
-        [copy] = (path for path in self.directory.rglob("*") if path.is_file() and b"hunter2" in path.read_bytes())
-        self.assertEqual(copy.relative_to(self.directory).parts[0], "state")
-        self.assertEqual(copy.parent.stat().st_mode & 0o777, 0o700)
-        self.write("cluster.herd", "an error")
-        self.assert_code(self.without_docker("down"), 0)
-        self.assertFalse(copy.exists())
-
-    def test_the_deployed_secrets_are_named_and_decrypted_only_for_compose(self):
-        self.cluster(more="secret token {}\nsecret other {}\n" + service("api", "secrets = [token, other]"))
-        variables = {"XDG_CONFIG_HOME": self.enterContext(tempfile.TemporaryDirectory())}
-        self.assert_code(self.herdc("secret", "set", "token", shell='echo hunter2 | "$@"', **variables), 0)
-        variables["HERD_SECRETS"] = str(self.write("local/other", "harmless").parent)
-        self.write("bin/docker-compose", "#!/bin/sh\nexit 1\n").chmod(0o755)
-
-        self.assertIn("Compose 2 or later was not found", self.without_docker("up", status=1, **variables).err)
-        self.assertEqual(list(self.directory.glob("state/**/secrets")), [])
-        self.assertIn("the deployed values of these secrets: token\n", self.without_docker("up", **variables).err)
-
     def test_the_builder_receives_a_build_secret(self):
         self.write("app/Dockerfile", "FROM debian\nRUN --mount=type=secret,id=npm make\n")
         self.cluster(more='secret token { from_env = "TOKEN" }\n'
                      'image own { dockerfile = "app/Dockerfile", build_secrets { npm = token } }\n'
                      'service api { image = own, on = ops.hosts[0], memory = 64MiB, cpus = 1 }')
-        self.assertIn("TOKEN is not set", self.without_docker("up").err)
+        self.assertIn("need a local value: token\n", self.without_docker("up").err)
         self.write("bin/docker", """#!/bin/bash
             [[ $1 != image ]] || exit 1
             if [[ $* == *Arch* ]]; then echo amd64; elif [[ $* == *Version* ]]; then echo 20.10.0; fi
             [[ $* =~ --secret=id=npm,src=([^ ]+) ]] && rev "${BASH_REMATCH[1]}" && exit 1
             exit 0""").chmod(0o755)
-        result = self.herdc("up", PATH=f"{self.directory}/bin:{os.environ['PATH']}", TOKEN="hunter2",
+        result = self.herdc("up", PATH=f"{self.directory}/bin:{os.environ['PATH']}",
+                            HERD_SECRETS=str(self.write("local/token", "hunter2").parent),
                             XDG_STATE_HOME=str(self.directory / "state"))
         self.assertIn("2retnuh", result.out, result)
 
@@ -227,7 +206,7 @@ ports { redis = { listen = 6379, service = 10001 } } }
 
     def test_the_life_cycle_of_compose(self):
         self.cluster(more="".join([
-            'secret key { command = ["printf", "a\\nb\\n"], mount_as = "KEY.pem" }',
+            'secret key { mount_as = "KEY.pem" }',
             service("init", 'restart = "no", completes = true, secrets = [key]'),
             service("one", 'health { command = ["true"] }'),
             service("client", "after = [one]"),
@@ -235,7 +214,7 @@ ports { redis = { listen = 6379, service = 10001 } } }
         services = self.printed()
         self.assertEqual(services["two"]["depends_on"], {"one": {"condition": "service_started"}})
         self.assertEqual(services["init"]["secrets"], ["key", {"source": "key", "target": "KEY.pem"}])
-        self.without_docker("up")
+        self.without_docker("up", HERD_SECRETS=str(self.write("local/key", "a\nb\n").parent))
         script = next(self.directory.glob("state/**/run.sh")).read_text()
         self.assertEqual(re.findall(r"^  (\w+ (?:init|one|two|client))$", script, re.MULTILINE),
                          ["start_or_complete init", "launch one", "start two", "start one", "start client"])
@@ -264,6 +243,139 @@ ports { redis = { listen = 6379, service = 10001 } } }
         result = self.without_docker("down")
         self.assert_code(result, 0)
         self.assertIn("Nothing to stop", result.out)
+
+
+class Secrets(Case):
+    """The `docker` of these tests succeeds, and lists the volumes in the file `volumes`."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("volumes", "")
+        self.write("bin/docker", f"""#!/bin/sh
+            case $* in
+              "volume ls"*) cat {self.directory}/volumes ;;
+              *"down "*--volumes) : >{self.directory}/volumes ;;
+            esac""").chmod(0o755)
+        self.state = self.directory / "state"
+        self.variables = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}", "XDG_STATE_HOME": str(self.state),
+                          "XDG_CONFIG_HOME": self.enterContext(tempfile.TemporaryDirectory())}
+        self.declare(password="generate = true")
+
+    def declare(self, **secrets):
+        blocks = "".join(f"secret {name} {{ {fields} }}\n" for name, fields in secrets.items())
+        self.cluster(more=blocks + service("api", f"secrets = [{', '.join(secrets)}]"))
+
+    def run_herdc(self, *words, code=0, **more):
+        result = self.herdc(*words, **{**self.variables, **more})
+        self.assert_code(result, code)
+        return result
+
+    def store(self, name):
+        self.run_herdc("secret", "set", name, shell='echo deployed-value | "$@"')
+
+    def given(self, **values):
+        for name, value in values.items():
+            self.write(f"local/{name}", value)
+        return {"HERD_SECRETS": str(self.directory / "local")}
+
+    def mounted(self, name):
+        [path] = self.state.glob(f"**/secrets/{name}")
+        return path.read_text()
+
+    def copies(self, value):
+        return [path for path in self.directory.rglob("*") if path.is_file() and value.encode() in path.read_bytes()]
+
+    def test_a_generated_value_lasts_as_long_as_the_data(self):
+        self.store("password")
+        self.assertIn("new local values of password", self.run_herdc("up").err)
+        self.assertEqual(self.copies("deployed-value"), [])
+        first = self.mounted("password")
+        self.assertRegex(first, r"\A[0-9a-f]{48}\Z")
+        self.write("volumes", "rows\n")
+        self.run_herdc("down")
+        [kept] = self.copies(first)
+        self.assertTrue(kept.is_relative_to(self.state))
+        self.assertEqual((kept.stat().st_mode & 0o777, kept.parent.stat().st_mode & 0o777), (0o600, 0o700))
+
+        self.declare(password="generate = true", added="generate = true")
+        self.run_herdc("up")
+        self.assertEqual(self.mounted("password"), first)
+        self.assertNotEqual(self.mounted("added"), first)
+        self.run_herdc("down", "--volumes")
+        self.assertEqual(self.copies(first), [])
+        self.run_herdc("up")
+        self.assertNotEqual(self.mounted("password"), first)
+
+    def test_the_others_are_named_and_no_source_is_read(self):
+        self.write("vault.yml", "$ANSIBLE_VAULT;1.1;AES256\n00\n")
+        self.declare(password="generate = true", stored="", variable='from_env = "TOKEN"',
+                     printed='command = ["touch", "has-run"]', sealed='vault { file = "vault.yml" }',
+                     placed='file = "/etc/herd/secrets/placed"')
+        self.store("stored")
+        result = self.run_herdc("up", code=2, TOKEN="deployed-value")
+        self.assertIn("need a local value: placed, printed, sealed, stored, variable\n", result.err)
+        self.assertNotIn("--volumes", result.err)
+        given = self.given(placed="a", printed="b", sealed="c", stored="d", variable="e")
+        self.run_herdc("up", TOKEN="deployed-value", **given)
+        self.assertEqual((self.mounted("stored"), self.mounted("variable")), ("d", "e"))
+        self.assertEqual(self.copies("deployed-value"), [])
+        self.assertFalse((self.directory / "has-run").exists())
+
+    def test_an_answer_at_the_terminal_is_kept(self):
+        self.declare(token="")
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        with subprocess.Popen([HERDC, "up"], cwd=self.directory, env={**os.environ, **self.variables},
+                              stdin=terminal, stdout=subprocess.DEVNULL, stderr=terminal) as process:
+            self.addCleanup(process.kill)
+            shown = b""
+            while b"Value of token: " not in shown and select.select([keyboard], [], [], 60)[0]:
+                shown += os.read(keyboard, 4096)
+            os.write(keyboard, b"typed\n")
+            self.assertEqual(process.wait(60), 0, shown)
+        self.run_herdc("down")
+        self.run_herdc("up")
+        self.assertEqual(self.mounted("token"), "typed")
+
+    def test_a_given_value_is_only_in_a_private_directory_until_down(self):
+        self.run_herdc("up", **self.given(password="hunter2"))
+        [copy] = (path for path in self.copies("hunter2") if path.parent.name != "local")
+        self.assertTrue(copy.is_relative_to(self.state))
+        self.assertEqual(copy.parent.stat().st_mode & 0o777, 0o700)
+        self.write("cluster.herd", "an error")
+        self.run_herdc("down")
+        self.assertFalse(copy.exists())
+
+    def test_a_given_value_does_not_replace_the_kept_one(self):
+        self.run_herdc("up")
+        first = self.mounted("password")
+        self.run_herdc("up", **self.given(password="hunter2"))
+        self.assertEqual(self.mounted("password"), "hunter2")
+        self.run_herdc("up")
+        self.assertEqual(self.mounted("password"), first)
+
+    def test_data_with_unknown_values_gets_no_new_one(self):
+        self.write("volumes", "rows\n")  # as herdc 1.0.0 has left it
+        for _ in range(2):
+            self.assertIn("herdc down --volumes", self.run_herdc("up", code=2).err)
+            self.run_herdc("up", **self.given(password="earlier"))
+            self.assertEqual(self.mounted("password"), "earlier")
+        self.run_herdc("down", "--volumes")
+        self.run_herdc("up")
+        self.assertRegex(self.mounted("password"), r"\A[0-9a-f]{48}\Z")
+
+    def test_without_data_a_value_is_generated_after_a_given_one(self):
+        self.run_herdc("up", **self.given(password="earlier"))
+        self.run_herdc("up")
+        self.assertRegex(self.mounted("password"), r"\A[0-9a-f]{48}\Z")
+
+    def test_nothing_is_generated_for_a_run_that_cannot_start(self):
+        self.assertIn("not a directory", self.run_herdc("up", code=2, HERD_SECRETS="misspelt").err)
+        for name in "docker", "docker-compose":
+            self.write(f"bin/{name}", "#!/bin/sh\nexit 1\n").chmod(0o755)
+        self.assertIn("Compose 2 or later was not found", self.run_herdc("up", code=2).err)
+        self.assertEqual(list(self.state.glob("**/*secrets")), [])
 
 
 main()

@@ -64,7 +64,7 @@ SHARED = [
       # These write to temporary directories, and to herdc's cache and state outside the project.
       "tools/cli/commands/exec.cpp", "tools/cli/commands/up.cpp", "tools/deploy/executor/image_archives.cpp",
       "tools/deploy/executor/images.", "tools/deploy/executor/local_history.cpp",
-      "tools/ssh/ssh.cpp", "tools/lsp/documents.cpp",
+      "tools/cli/local_secrets.cpp", "tools/ssh/ssh.cpp", "tools/lsp/documents.cpp",
       "tools/lock/pin_packages.cpp", "tools/lock/registry_logins.cpp",
       "tools/project/build_cache.cpp"]),
 ]

@@ -72,6 +72,7 @@ class Generator {
       : input_(input), model_(input.model), generated_(generated), name_(std::move(name)), port_(port) {}
 
   Project run() && {
+    result_.name = name_;
     root_.put("name", literal(name_));
     root_.put("services", Document::object({}));
     for (const auto& unit : selection_.units) add_unit(unit);
@@ -373,17 +374,8 @@ class Generator {
   std::size_t need_secret(model::SecretView secret) {
     const auto [entry, is_new] = secrets_.emplace(secret->name, secrets_.size() + 1);
     if (!is_new) return entry->second;
-    std::vector<std::string> words{"secret", std::to_string(entry->second), secret->name};
-    if (secret.from_env()) words.insert(words.end(), {"from_env", *secret.from_env()});
-    if (secret.file()) words.insert(words.end(), {"from_file", *secret.file()});
-    if (secret.marathon()) words.emplace_back("from_marathon");
-    if (secret.vault() || model::is_stored(secret)) {
-      words.insert(words.end(), {"from_vault", secret->name});
-      result_.vault_secrets[secret->name] = backend::source_of(secret).value();
-    }
-    if (secret.command()) words.emplace_back("from_command");
-    for (const auto word : secret.command()) words.push_back(*word);
-    reads_ += command(words);
+    result_.secrets[secret->name] = model::is_generated(secret);
+    reads_ += command({"secret", std::to_string(entry->second), secret->name, "from_local", secret->name});
     return entry->second;
   }
 

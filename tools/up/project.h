@@ -13,11 +13,12 @@ inline constexpr const char* compose_file = "compose.yaml";
 inline constexpr const char* run_script = "run.sh";
 
 struct Project {
+  std::string name;                      ///< in Compose
   artifact::Tree files;                  ///< They contain no secret.
   std::vector<std::string> differences;  ///< One sentence for each difference from production.
   std::size_t containers = 0;
-  /// The secrets that the caller must decrypt into secrets/.vault-NAME for run.sh.
-  std::map<std::string, backend::Deployment::Secret> vault_secrets;
+  /// The secrets that run.sh reads from HERD_SECRETS or from local-secrets/, and whether each has `generate`.
+  std::map<std::string, bool> secrets;
 };
 
 /// Returns whether `generate` would leave out a container because herd.lock has no pin for its image.

@@ -11,7 +11,7 @@ source "$harness/dockerd.sh"
 source "$harness/images.sh"
 
 require_herdc
-require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl ansible-vault setpriv jq
+require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl setpriv jq
 if [[ -n ${WORK-} ]]; then
   compose=$1
 elif [[ -z $compose || $("$compose" version --short) == 1.* ]]; then # Debian 12 has only version 1
@@ -36,20 +36,21 @@ pin_to_mirror shop
 cp -r "$root"/examples/{web,nomad,kubernetes} .
 rm -rf {web,nomad,kubernetes}/{herd.lock,generated}
 cp "$integration/commands/compose/source.herd" lab/cluster.herd
+# The starter has a secret of the same name, which must not come from HERD_SECRETS.
+sed -i 's/from_env = "DB_PASSWORD"/generate = true/' web/cluster.herd
 # `up` must pin this tag.
 sed -i "s/^cluster [a-z]* {/& debian_tag = \"$unlocked_tag\",/" {web,nomad,kubernetes,lab}/cluster.herd
 cp "$integration/commands/compose/echo.pl" lab/
 # shellcheck disable=SC2016 # each `$` is literal
 printf '%s\n%s' '${X:-y} $HOME %{x} {{ x }} $(X) $$ '\''a'\'' "b" \n #c é' $'second\tline' >lab/token
-echo password >vault-password
-cp lab/token local/placed
+echo "only a deployment reads this file" >lab/vault.yml
+for name in token printed sealed placed; do cp lab/token "local/$name"; done
+echo report >local/report-token
 cat >environment <<'END'
-export DB_PASSWORD=secret TOKEN=$(<"$WORK/lab/token") HERD_SECRETS=$WORK/local \
-  ANSIBLE_VAULT_PASSWORD_FILE=$WORK/vault-password
+export HERD_SECRETS=$WORK/local
 END
 # shellcheck source=/dev/null
 source environment
-ansible-vault encrypt_string --stdin-name token <lab/token 2>/dev/null | cat >lab/vault.yml
 
 # `herdc up` keeps its own record of builds, so it reuses the cached images through the engine's build cache.
 cp -r shop starter

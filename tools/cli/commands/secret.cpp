@@ -8,9 +8,9 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/process.h"
-#include "compiler/support/platform/subprocess.h"
 #include "tools/cli/commands.h"
 #include "tools/cli/remote.h"
+#include "tools/cli/secret_prompt.h"
 #include "tools/deploy/checkout/generated_secrets.h"
 #include "tools/secrets/secret_store.h"
 
@@ -60,19 +60,13 @@ Result<std::string> read_printed_file(const std::string& path, const Project& pr
   return value;
 }
 
-Result<std::string> ask_for_value(const std::string& name) {
-  constexpr std::chrono::milliseconds paste_delay(100);
-  constexpr std::size_t longest_line = 1023;    // a terminal silently drops what exceeds its buffer
-  const platform::InterruptCounter interrupts;  // so that the prompt restores the terminal
-  auto value = platform::prompt(fmt::format("Value of {}: ", name), true);
-  if (value.size() < longest_line && !platform::wait_for_input(paste_delay)) return value;
-  platform::discard_terminal_input();  // otherwise the shell would run the other lines
-  return Failure{"a terminal takes only one short line; redirect standard input from a file or a program"};
-}
-
 /// Reads standard input. A single line of text, as `echo` prints it, loses its newline.
 Result<std::string> read_new_value(const std::string& name, const Environment& environment) {
-  if (platform::input_is_terminal()) return ask_for_value(name);
+  if (platform::input_is_terminal()) {
+    auto value = ask_for_secret(name);
+    if (value) return value;
+    return Failure{value.failure().message + "; redirect standard input from a file or a program"};
+  }
   const auto bytes = environment.input();
   const auto line = remote::without_line_end(bytes);
   return printable(line) == line ? line : bytes;

@@ -11,6 +11,7 @@
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/state_directory.h"
 #include "tools/cli/commands.h"
+#include "tools/cli/local_secrets.h"
 #include "tools/cli/lock_steps.h"
 #include "tools/cli/remote.h"
 #include "tools/up/project.h"
@@ -58,25 +59,6 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
   return success();
 } catch (const fs::filesystem_error& error) {
   return Failure{fmt::format("cannot write `{}`: {}", error.path1().string(), error.code().message())};
-}
-
-/// Decrypts the secrets for which HERD_SECRETS has no local value into `directory`, which is private.
-Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> sources,
-                           const fs::path& directory, const remote::SecretSettings& settings,
-                           const Environment& environment) {
-  const fs::path overrides = environment.variable("HERD_SECRETS").value_or("");
-  std::erase_if(sources,
-                [&](const auto& entry) { return !overrides.empty() && fs::exists(overrides / entry.first); });
-  const platform::InterruptCounter interrupts;  // so that a prompt restores the terminal
-  const auto secrets = remote::resolve_secrets(sources, settings, environment);
-  if (!secrets) return secrets.failure();
-  fs::create_directory(directory / "secrets", directory);
-  for (const auto& [name, value] : *secrets) {
-    if (auto written = platform::replace_file({directory, "secrets/.vault-" + name}, value); !written) {
-      return written;
-    }
-  }
-  return success();
 }
 
 backend::Input input_of(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
@@ -141,11 +123,11 @@ int run_up(const Options& options, Environment& environment) {
   if (const auto written = write_files(local.files, directory); !written) {
     return report_fatal(written.failure().message, environment);
   }
-  // Without Compose, not even `herdc down` could delete the decrypted secrets.
+  // Without Compose, not even `herdc down` could delete the secrets.
   if (const int status = run_script(directory, {"check"}, environment); status != exit_success) return status;
-  const auto decrypted =
-      write_vault_secrets(local.vault_secrets, directory, secret_settings(*project, options), environment);
-  if (!decrypted) return report_fatal(decrypted.failure().message, environment);
+  if (const auto provided = provide_local_secrets(local, directory, environment); !provided) {
+    return report_fatal(provided.failure().message, environment);
+  }
   std::vector<std::string> words{"up", fs::canonical(project->root).string()};
   if (const auto& network = options.remote.build_network; !network.empty()) {
     words.push_back("--network=" + network);

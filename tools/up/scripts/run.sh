@@ -3,7 +3,8 @@
 #
 #   run.sh check                      Only look for Docker and Compose
 #   run.sh up PROJECT_DIR [OPTION…]   Build the images, with these options of build.sh, and start the containers
-#   run.sh down [--volumes]           Remove the containers and the copies of the secrets
+#   run.sh down [--volumes]           Remove the containers and the copies of the secrets; the option adds the data and
+#                                     the local values of the secrets
 #
 # Exit status: 0 success, 1 a build or a container failed, 2 could not run.
 set -euo pipefail
@@ -45,58 +46,33 @@ container_of() { # SERVICE
 }
 
 # --- Secrets ---
-#
-# Each `from_` function prints a secret as `herdc deploy` delivers it.
 
-from_env() {
-  local value
-  # The shell's own lookup would evaluate a name such as `a[$(id)]`. The dot keeps the final newlines.
-  if ! value=$(printenv -- "$1" && echo .); then
-    printf 'herdc: the environment variable %s is not set\n' "$1" >&2
-    return 1
+# Prints the local value of a secret. herdc has made sure that one of the two files has it.
+from_local() { # NAME
+  if [[ -n ${HERD_SECRETS-} && -e $HERD_SECRETS/$1 ]]; then
+    cat -- "$HERD_SECRETS/$1"
+  else
+    cat -- "$directory/local-secrets/$1"
   fi
-  printf '%s' "${value%$'\n'.}"
 }
-
-from_file() { cat -- "$1"; }
-
-from_marathon() { printf "herdc: Marathon's secret store is not available locally\n" >&2 && return 1; }
-
-from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -zE '$s/^([^\n]*)\n$/\1/'; }
-
-from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secrets/.vault-$1"; } # herdc has decrypted it
 
 from_template() { fill_template "$1" stored_secret && printf '%s' "$REPLY"; }
 
 # stored_secret NAME: returns the file of a secret in REPLY.
 stored_secret() { REPLY=$directory/secrets/$1; }
 
-deployed_secrets=() # those that have the same source as in a deployment
-
 # Stores a secret, and sets HERD_DIGEST_NUMBER. Any user in a container can read the file, but on this machine the
 # directory is private.
 secret() { # NUMBER NAME SOURCE…
   local file=$directory/secrets/$2 new=$directory/secrets/.new digest
-  local -a source=("${@:3}")
-  if [[ -n ${HERD_SECRETS-} && -e $HERD_SECRETS/$2 ]]; then
-    source=(from_file "$HERD_SECRETS/$2")
-  elif [[ $3 != from_template ]]; then
-    deployed_secrets+=("$2")
-  fi
-  if ! "${source[@]}" >"$new" || [[ ! -s $new ]]; then
+  if ! "${@:3}" >"$new" || [[ ! -s $new ]]; then
     rm -f -- "$new"
-    die 2 "secret $2 is missing or empty; to use a local value, set HERD_SECRETS to a directory with the file $2"
+    die 2 "secret $2 is unreadable or empty; check its file in HERD_SECRETS"
   fi
   chmod 0444 -- "$new"
   if cmp --silent -- "$new" "$file"; then rm -f -- "$new"; else mv -fT -- "$new" "$file"; fi
   digest=$(sha256sum <"$file")
   export "HERD_DIGEST_$1=${digest%% *}"
-}
-
-note_deployed_secrets() {
-  ((${#deployed_secrets[@]} > 0)) || return 0
-  printf 'herdc: note: using the deployed values of these secrets: %s\n' "${deployed_secrets[*]}" >&2
-  printf '  help: to use other values, set HERD_SECRETS to a directory with a file for each secret\n' >&2
 }
 
 # Sets HERD_SECRET_NUMBER to a secret without one trailing newline. The builder does not receive the variable.
@@ -228,7 +204,6 @@ up() {
   sources=$1
   (umask 077 && mkdir -p -- "$directory/secrets")
   read_secrets
-  note_deployed_secrets
   build_images "${@:2}"
   create_volumes
   if ((${#secret_variables[@]} > 0)); then
@@ -248,6 +223,7 @@ down() {
   if (($# == 0)); then
     printf "Stopped %s. Its data is kept; \`herdc down --volumes\` deletes it.\n" "$project"
   else
+    rm -rf -- "$directory/local-secrets"
     printf 'Stopped %s, and deleted its data.\n' "$project"
   fi
 }

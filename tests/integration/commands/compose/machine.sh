@@ -99,4 +99,4 @@ sed -i 's|echo run >>/data/runs|exit 7|' lab/cluster.herd
 grep -q 'job prepare failed' output || fail "the job is not named"
 herdc down lab --volumes
 assert_equal "the leftovers" '' \
-  "$("$docker" ps --all --quiet)$("$docker" volume ls --quiet)$(find home/.local -path '*/secrets/*')"
+  "$("$docker" ps --all --quiet)$("$docker" volume ls --quiet)$(find home/.local -path '*secrets/*')"
