@@ -3,7 +3,7 @@
 #include "compiler/model/views.h"
 
 /// The attribute that keeps apps off a Mesos agent until a deployment has delivered their files to it.
-/// backend/mesos/runtime/deployed.sh adds it.
+/// runtime/mesos/deployed.sh adds it.
 namespace herdc::backend {
 
 inline constexpr const char* deployed_attribute = "herd_deployed";

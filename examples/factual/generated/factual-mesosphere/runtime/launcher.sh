@@ -967,7 +967,7 @@ await_healthy() {
 
 # ==== launcher/mounts.sh ==============================================================================================
 # Refusing a definition that would take an app away from its data. The live and the desired mounts become two ledgers,
-# like those of compiler/model/topology/ledger/entries.cpp, and the rule of the ledger compares them.
+# like those of compiler/model/ledger/entries.cpp, and the rule of the ledger compares them.
 #
 # `engine_mounts live|desired` prints STORAGE, PATH, MODE and PIN for each mount of the current app, separated by tabs:
 #

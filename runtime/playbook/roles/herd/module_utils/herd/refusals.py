@@ -1,4 +1,4 @@
-"""The changes that the playbook refuses. Each function yields lines for the user; record.py has those about data."""
+"""The changes that the playbook refuses. Each function yields lines for the user; ledger_guards.py protects data."""
 from .steps import checked_members
 
 # The kinds of reports that the playbook understands, each with its actions other than `keep`. All others are refused.
