@@ -64,7 +64,13 @@ std::string write_snapshot(const Snapshot& snapshot) {
 Result<Snapshot> parse_snapshot(std::string_view text) {
   const auto document = json::parse(text);
   if (!document) return document.failure();
-  return Snapshot{.sources = sources_from(*document), .placeholders = names_at(*document, "placeholders")};
+  Snapshot snapshot{.sources = sources_from(*document), .placeholders = names_at(*document, "placeholders")};
+  if (document->member("placeholders") == nullptr) {  // herdc 1.0.0 at 5edef2a67 did not list them
+    for (const auto& [path, bytes] : snapshot.sources.files) {
+      if (bytes.empty() || bytes == vault_placeholder) snapshot.placeholders.insert(path);
+    }
+  }
+  return snapshot;
 }
 
 Names copied_files(const Snapshot& snapshot, const model::Model& model) {
