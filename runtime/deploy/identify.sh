@@ -98,6 +98,18 @@ print_unstarted() {
   done
 }
 
+# print_recorded_volumes: prints "SERVICE VOLUME STORAGE" for all that the services have written to here.
+print_recorded_volumes() {
+  local file line
+  owns || return 0
+  for file in "${path_of[volumes]%/*}"/*; do
+    [[ -f $file ]] || continue
+    while IFS= read -r line; do
+      printf '%s %s\n' "${file##*/}" "$line" >&"$report_fd"
+    done <"$file"
+  done
+}
+
 # digest_secrets SALT KIND:USER:SECRET...: prints each argument with the SHA-256 digest of SALT and that user's copy of
 # the secret, if it has one. KIND is `service`, `agent` or `app`.
 digest_secrets() {

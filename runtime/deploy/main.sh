@@ -36,6 +36,7 @@ declare -gA operations=(
   ['end_build']='none end_build'
   ['find_filled']='none print_filled_storage'
   ['find_unstarted']='none print_unstarted'
+  ['volumes']='none print_recorded_volumes'
   ['find_secrets']='none find_secrets'
   ['digest_secrets']='none digest_secrets'
   ['order']='none print_start_order'

@@ -147,7 +147,7 @@ match None if "status" in extra else operation:
     case "identify":
         report("host", record=read("record") and hashlib.sha256(read("record").encode()).hexdigest(),
                revision=read("revision")[3:15])
-    case "builds" | "record" | "revision": print(read(operation), end="")
+    case "builds" | "record" | "revision" | "volumes": print(read(operation), end="")
     case "store_revision": write("revision", files["revision"].decode())
     case "store_record": write("record", files["record"].decode())
     case "find_unstarted":

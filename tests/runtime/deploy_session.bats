@@ -83,6 +83,14 @@ END
   assert_file "$OWNER/history" $'store ops1 store::ID\nshop ops1 shop::ID'
 }
 
+@test "a host lists the volumes of its services" {
+  deploy volumes
+  assert_equal '' "$stdout"
+  write_file "$OWNER/volumes/db" 'rows /srv/my rows' 'logs shop_logs'
+  deploy volumes
+  assert_equal $'db rows /srv/my rows\ndb logs shop_logs' "$stdout"
+}
+
 check_lock() { # HOLDER IDENTITY IDLE_MINUTES ARGUMENTS STATUS NEW_HOLDER
   write_file "$LOCK" "$1 {}" "$2"
   touch --date="-$3 minutes" "$LOCK"

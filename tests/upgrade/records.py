@@ -163,6 +163,13 @@ class RemovedSpelling(ThreeHosts):
         self.replace("/srv/new", "/srv/rows")
         self.deploy()
 
+    def test_a_new_path_without_a_container(self):
+        self.write(self.path("ops1").with_name("volumes"), "db rows /srv/rows\ndb rows /srv/abandoned\n")
+        self.deploy("--dry-run")
+        self.write(self.path("ops1").with_name("volumes"), "db rows /srv/rows\n")
+        self.assert_guarded("/srv/rows", ("/srv/rows", "/srv/new"))
+        self.deploy()
+
     def test_the_record_of_the_playbook(self):
         """It has no sources, and a host that only `data` names is no source of a move."""
         document = {**json.loads(self.old.partition("\n")[2]), "versions": [], "placements": []}

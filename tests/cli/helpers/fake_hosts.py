@@ -126,7 +126,7 @@ class Remote(Case):
     def assert_no_change(self):
         self.assertLessEqual({call["operation"] for call in self.calls()},
                              {"find_unstarted", "identify", "lock", "probe", "record", "read_log", "revision",
-                              "unlock"})
+                              "unlock", "volumes"})
 
     def replace(self, old, new):
         text = (self.directory / "cluster.herd").read_text()

@@ -52,6 +52,8 @@ class HostClient {
   Answer store_record(const std::string& record) const;
   /// Selects each "SERVICE:STORAGE" for which the host has never created a container with that storage.
   NamesAnswer find_unstarted(const Names& mounts) const;
+  /// Reads a line "SERVICE VOLUME STORAGE" for each storage that a service has written to on the host.
+  TextAnswer read_volumes() const;
   TextAnswer read_revision() const;
   Answer store_revision(const std::string& revision) const;
   TextAnswer read_history() const;

@@ -93,6 +93,7 @@ bool RecordStore::read(const std::string& first_host, const HostReports& reports
   }
   std::map<std::string, Record> records;  // by host
   if (!read_copies(first_host, reports, records) || !tolerate_unreadable(!records.empty())) return false;
+  if (!locate_migrated_volumes(records)) return false;
   if (!records.empty()) latest_ = std::ranges::max(records | std::views::values, {}, &Record::serial);
   record_ = merge_records(records, hosts_.scope.cluster.ledger);
   drop_unstarted_data(records);
@@ -100,6 +101,20 @@ bool RecordStore::read(const std::string& first_host, const HostReports& reports
   added_hosts_ = hosts_.scope.hosts;
   std::erase_if(added_hosts_,
                 [&](const auto& host) { return !hosts_.is_machine(host) || was_deployed_to(host, records); });
+  return true;
+}
+
+bool RecordStore::locate_migrated_volumes(std::map<std::string, Record>& records) const {
+  Names asked;
+  for (const auto& [keeper, record] : records) asked.merge(hosts_with_unlocated_volumes(record));
+  for (const auto& host : asked) {
+    if (!records.contains(host)) continue;  // it may be unreachable, or another machine
+    const auto answer = HostClient(hosts_, host).read_volumes();
+    if (!require(host, answer, emit_)) return false;
+    for (auto& [keeper, record] : records) {
+      record = locate_volumes(record, host, answer.text, hosts_.scope.cluster.ledger);
+    }
+  }
   return true;
 }
 

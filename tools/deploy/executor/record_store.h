@@ -40,6 +40,8 @@ class RecordStore {
   /// Emits an error for each unreadable copy, and returns whether there was none. One outside the scope
   /// causes only a warning if `has_other_copy`, so that a single host cannot block all deployments.
   bool tolerate_unreadable(bool has_other_copy) const;
+  /// Asks the hosts for the storage of the volumes that a migrated record has only by name.
+  bool locate_migrated_volumes(std::map<std::string, Record>& records) const;
   /// Drops the unconfirmed data that its host knows never to have been created.
   void drop_unstarted_data(const std::map<std::string, Record>& records);
   /// Returns the SHA-256 of the copy that a host had, or "".

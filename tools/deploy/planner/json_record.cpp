@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 #include "tools/deploy/planner/snapshot.h"
 
 namespace herdc::deploy {
@@ -150,6 +151,27 @@ class JsonMigration {
   ledger::Ledger ledger_;
 };
 
+bool is_unlocated(const Entry& entry) {
+  return entry.is_data() && !entry.is_on_scheduler() && entry.subject == entry.name &&
+         entry.value == entry.name;
+}
+
+/// Returns the storage of the volume of `data` in the `lines` of its host, or else its present value.
+std::string listed_storage(const Entry& data, const std::vector<std::string>& lines,
+                           const ledger::Ledger& next) {
+  const auto prefix = fmt::format("{} {} ", data.workload, data.name);
+  auto storage = data.value;
+  for (const auto& line : lines) {
+    if (!line.starts_with(prefix)) continue;
+    storage = line.substr(prefix.size());
+    const auto is_mounted = [&](const Entry& entry) {
+      return entry.is_data() && entry.host == data.host && entry.value == storage;
+    };
+    if (std::ranges::any_of(next, is_mounted)) break;
+  }
+  return storage;
+}
+
 }  // namespace
 
 bool is_json_record(std::string_view text) {
@@ -169,6 +191,26 @@ Result<Record> migrate_json_record(std::string_view text, const Deployment& clus
     record.secrets[holder.text_at("host")].insert(names.begin(), names.end());
   }
   return parse_record(write_record(record));  // which validates the names
+}
+
+Names hosts_with_unlocated_volumes(const Record& record) {
+  Names hosts;
+  for (const auto& entry : record.ledger) {
+    if (is_unlocated(entry)) hosts.insert(entry.host);
+  }
+  return hosts;
+}
+
+Record locate_volumes(const Record& record, const std::string& host, std::string_view listing,
+                      const ledger::Ledger& next) {
+  const auto lines = split(listing, "\n");
+  auto located = record;
+  located.ledger.clear();
+  for (auto entry : record.ledger) {
+    if (entry.host == host && is_unlocated(entry)) entry.value = listed_storage(entry, lines, next);
+    located.ledger.insert(std::move(entry));
+  }
+  return parse_record(write_record(located)) ? located : record;
 }
 
 }  // namespace herdc::deploy

@@ -14,8 +14,16 @@ bool is_json_record(std::string_view text);
 ///
 /// A workload gets the entries of its deployed sources, which the record has unless the playbook wrote it. If
 /// they are missing or no longer compile, only the names of its volumes are known, and the mounts of the
-/// containers in `reports`. `merge_records` completes such entries.
+/// containers in `reports`. `locate_volumes` and `merge_records` complete such entries.
 Result<Record> migrate_json_record(std::string_view text, const Deployment& cluster,
                                    const HostReports& reports);
+
+/// Returns the hosts on which `record` has only the name of a volume.
+Names hosts_with_unlocated_volumes(const Record& record);
+
+/// Gives those volumes on `host` their storage from `listing`, the answer to `HostClient::read_volumes`. If a
+/// volume has had several, prefers the one in `next`. Ignores a listing that would make the record invalid.
+Record locate_volumes(const Record& record, const std::string& host, std::string_view listing,
+                      const ledger::Ledger& next);
 
 }  // namespace herdc::deploy

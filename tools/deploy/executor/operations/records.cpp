@@ -63,6 +63,10 @@ NamesAnswer HostClient::find_unstarted(const Names& mounts) const {
   return names_answer(read({concat({{"find_unstarted"}, {mounts.begin(), mounts.end()}})}), mounts);
 }
 
+TextAnswer HostClient::read_volumes() const {
+  return read({{"volumes"}});
+}
+
 TextAnswer HostClient::read_revision() const {
   return read({.words = concat({{"revision"}, hosts_.claims(name())}), .limits = limits_for_records});
 }
