@@ -49,7 +49,7 @@ class Repository(Case):
 
     def test_files(self):
         files = [str(path) for path in repository_files()
-                 if not {"format", "diagnostics", "vendor"} & set(path.relative_to(ROOT).parts)]
+                 if not {"fmt", "diagnostics", "vendor"} & set(path.relative_to(ROOT).parts)]
         self.assertGreater(len(files), 60)
         result = self.herdc("fmt", "--check", *files)
         self.assertEqual((result.code, result.out), (0, ""), "`herdc fmt` with these files formats them")
