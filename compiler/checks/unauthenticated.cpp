@@ -58,6 +58,7 @@ void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
   if (!model::unauthenticated(model, *app) || topology::requires_login(model, app.ports()["http"])) return;
   if (may_listen) {
     sink.report(catalog::unrestrictable_port, app->span, app->path)
+        .as_harm()
         .with_hint(
             "if it is Chronos, set `api_login`; otherwise keep the agents on a private network, because "
             "`allow_from` cannot restrict the ports of an app");

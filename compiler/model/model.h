@@ -131,6 +131,7 @@ struct ContextEntry {
   std::string link_target = {};
   std::string secret_kind = {};    ///< The result of `dockerfile::secret_file_kind`, or empty.
   std::string root_evidence = {};  ///< The result of `dockerfile::packed_root_evidence`.
+  bool has_secret = false;         ///< Whether a file with a `secret_kind` has a key or a password in it.
 };
 
 /// The build context of a user-written Dockerfile, which images/build.sh reads from the checkout.

@@ -119,6 +119,7 @@ struct Options {
   bool verbose = false;
   bool locked = false;
   bool timings = false;
+  bool tolerates_harm = false;                 ///< set by rollback; see `DiagnosticSink::tolerate_harm`
   std::string format = "text";                 ///< the valid values depend on the command
   std::string from = "HEAD";                   ///< plan, check: a git revision; plan: or a source directory
   bool has_from = false;                       ///< plan: whether `--from` was given

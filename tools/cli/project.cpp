@@ -89,7 +89,8 @@ tools::CompileSettings settings_of(const Options& options, Environment& environm
           options.selection,
           options.today,
           options.print.value_or(pipeline::Phase::artifacts),
-          stopwatch(options, environment)};
+          stopwatch(options, environment),
+          options.tolerates_harm};
 }
 
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,

@@ -271,8 +271,9 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
   return Project{project.root, project.entry, std::move(*files)};
 }
 
-Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,
+Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
                         const CompiledProject& now, Notes& notes) {
+  settings.tolerates_harm = true;  // or the commit that removes the harm would be compared with nothing
   if (baseline.files->status(baseline.entry).kind == FileKind::missing) {
     return empty_baseline(baseline.entry + " does not exist in " + from, notes);
   }

@@ -24,7 +24,7 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
 
 /// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
 /// entry file or has only unrelated environments.
-Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,
+Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
                         const CompiledProject& now, Notes& notes);
 
 /// Compares the generated files of `baseline` with `run`, its compilation. Both sides of a plan are compiled

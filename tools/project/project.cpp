@@ -19,6 +19,7 @@ std::unique_ptr<CompiledProject> compile_project(const Project& project, const C
   auto run = std::make_unique<CompiledProject>();
   run->root = path_in(project, "");
   run->sink.set_today(settings.today);
+  run->sink.tolerate_harm(settings.tolerates_harm);
   run->sink.hide(hidden_codes(settings.selection));
   const pipeline::Inputs inputs{*project.files,
                                 pipeline::standard_library(),

@@ -32,6 +32,7 @@ struct CompileSettings {
   std::string today = {};  ///< the date against which suppressions expire, or ""
   pipeline::Phase last = pipeline::Phase::artifacts;
   pipeline::PhaseObserver observe = {};
+  bool tolerates_harm = false;  ///< see `DiagnosticSink::tolerate_harm`
 };
 
 /// A compilation together with its diagnostics.

@@ -30,13 +30,13 @@ std::string message_key(const Diagnostic& diagnostic) {
   return text;
 }
 
-/// Sorts by span, code and message, and removes duplicates.
+/// Sorts by span, code and message, and removes duplicates. A warning never stands in for an error.
 void sort_unique(std::vector<Diagnostic>& list) {
   const auto key = [](const Diagnostic& d) { return std::tie(d.span, d.code.number, d.message); };
   std::stable_sort(list.begin(), list.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
-  std::set<std::tuple<Span, int, std::string>> known;
+  std::set<std::tuple<Span, int, Severity, std::string>> known;
   std::erase_if(list, [&](const Diagnostic& d) {
-    return !known.emplace(d.span, d.code.number, message_key(d)).second;
+    return !known.emplace(d.span, d.code.number, d.code.severity, message_key(d)).second;
   });
 }
 
@@ -161,6 +161,12 @@ Diagnostic& Diagnostic::about(Span the_block) {
   return *this;
 }
 
+Diagnostic& Diagnostic::as_harm(bool is_harmful) {
+  is_harm = is_harmful;
+  if (is_harmful) code.severity = std::max(code.severity, Severity::deny);
+  return *this;
+}
+
 Diagnostic& DiagnosticSink::add(Diagnostic diagnostic) {
   return list_.emplace_back(std::move(diagnostic));
 }
@@ -182,14 +188,14 @@ bool DiagnosticSink::has_syntax_error_in(Span place) const {
 
 bool DiagnosticSink::has_blocking_errors() const {
   return std::any_of(list_.begin(), list_.end(), [&](const Diagnostic& d) {
-    return is_error(d.code.severity) && d.code.number != catalog::missing_pin.code.number &&
+    return is_error(d.code.severity) && !d.is_harm && d.code.number != catalog::missing_pin.code.number &&
            d.code.number != catalog::dns_startup_cycle.code.number && !is_suppressed(d);
   });
 }
 
 std::size_t DiagnosticSink::errors() const {
   return static_cast<std::size_t>(std::count_if(list_.begin(), list_.end(), [&](const Diagnostic& d) {
-    return is_error(d.code.severity) && !is_suppressed(d);
+    return is_error(d.code.severity) && !is_tolerated(d) && !is_suppressed(d);
   }));
 }
 
@@ -226,7 +232,10 @@ std::vector<Suppression> DiagnosticSink::unused_suppressions() const {
 std::vector<Diagnostic> DiagnosticSink::sorted() const {
   std::vector<Diagnostic> result;
   for (const auto& diagnostic : list_) {
-    if (!is_suppressed(diagnostic)) result.push_back(with_suppression_hint(diagnostic));
+    if (is_suppressed(diagnostic)) continue;
+    auto shown = diagnostic;
+    if (is_tolerated(shown)) shown.code.severity = Severity::warning;
+    result.push_back(with_suppression_hint(std::move(shown)));
   }
   sort_unique(result);
   result = merge_repeated_uses(std::move(result));

@@ -46,6 +46,7 @@ struct Diagnostic {
   Span block = {};
   /// The names under which the user can turn off this check of `herdc plan`; see `model::subjects_of`.
   std::vector<std::string> subjects = {};
+  bool is_harm = false;  ///< see `as_harm`
 
   // Defined out of line to avoid a false GCC 12 warning at -O3.
   Diagnostic& with_label(std::string text);
@@ -60,6 +61,10 @@ struct Diagnostic {
   Diagnostic& with_safe_fix(std::string title, Span place, std::string text, bool safe = true);
   Diagnostic& with_subjects(std::vector<std::string> names);
   Diagnostic& about(Span the_block);
+  /// If `is_harmful`, makes this an error about a source that works, but loses data, leaks or gives a wrong
+  /// result. A warning becomes an error that `allow` can suppress. Such an error does not stop later phases,
+  /// and is only a warning after `DiagnosticSink::tolerate_harm`.
+  Diagnostic& as_harm(bool is_harmful = true);
 };
 
 /// Returns whether `code` is reported by the scanner or the parser (HERD1000 to HERD1999).
@@ -107,10 +112,15 @@ class DiagnosticSink {
   /// Marks codes that the user has deselected. `find` skips them, so that no other problem is merged into a
   /// diagnostic that will not be shown.
   void hide(std::set<int> numbers) { hidden_ = std::move(numbers); }
+  /// Treats the errors of `Diagnostic::as_harm` as warnings. This is for an earlier version of the source,
+  /// which cannot be edited and may have been deployed by a release that accepted it.
+  void tolerate_harm(bool tolerates = true) { tolerates_harm_ = tolerates; }
+  bool tolerates_harm() const { return tolerates_harm_; }
 
   bool has_errors() const { return errors() > 0; }
   /// Returns whether an error may have left the model incomplete or inconsistent, so that later checks and
-  /// generators cannot rely on it. A missing pin and a DNS startup cycle only prevent writing the output.
+  /// generators cannot rely on it. A missing pin, a DNS startup cycle and harm only prevent writing the
+  /// output.
   bool has_blocking_errors() const;
   /// Returns the number of errors that are not suppressed.
   std::size_t errors() const;
@@ -146,12 +156,14 @@ class DiagnosticSink {
 
  private:
   bool is_suppressed(const Diagnostic& diagnostic) const;
+  bool is_tolerated(const Diagnostic& diagnostic) const { return tolerates_harm_ && diagnostic.is_harm; }
 
   std::deque<Diagnostic> list_;
   std::vector<Suppression> suppressions_;
   std::set<int> hidden_;
   std::string today_;
   std::optional<Span> left_out_;
+  bool tolerates_harm_ = false;
 };
 
 }  // namespace herdc::diagnostics

@@ -66,7 +66,9 @@ Status print_patch(const Project& project, const deploy::History& history, const
 class RollbackCommand {
  public:
   RollbackCommand(const Project& project, const Options& options, Environment& environment)
-      : project_(project), options_(options), environment_(environment), remote_(options_, environment) {}
+      : project_(project), options_(options), environment_(environment), remote_(options_, environment) {
+    options_.tolerates_harm = true;  // also in the present source, which may be as old as the earlier one
+  }
 
   int run() {
     if (!compile_current()) return exit_fatal;

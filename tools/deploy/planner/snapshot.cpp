@@ -95,6 +95,7 @@ Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
   std::vector<diagnostics::Suppression> suppressions;
   for (int attempt = 1;; ++attempt) {
     DiagnosticSink sink;
+    sink.tolerate_harm();
     for (const auto& suppression : suppressions) sink.allow(suppression);
     auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
     if (!sink.has_errors()) return compilation;
