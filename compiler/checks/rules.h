@@ -88,6 +88,9 @@ RuleFunction check_host_names;
 // app_clients.cpp
 RuleFunction check_app_clients;
 
+// default_clients.cpp
+RuleFunction check_unknown_clients;
+
 // reachability.cpp
 RuleFunction check_links;
 RuleFunction check_public_ports;

@@ -110,7 +110,7 @@ struct AddressUse {
 struct AppAddress {
   DeclId provider;  ///< The proxy that listens on it, or the `kubernetes` block that names it.
   std::set<std::string> endpoints;  ///< Each "HOST:PORT" that the source reads.
-  Value allow_from;                 ///< The networks that the proxy admits; `none` for all.
+  Value allow_from;                 ///< The clients that the source names; `none` for the default.
 };
 /// By app and port name.
 using AppAddresses = std::map<std::pair<DeclId, std::string>, AppAddress>;

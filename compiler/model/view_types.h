@@ -27,9 +27,9 @@ class View {
   /// Returns whether there is a value, either from the source or from a default.
   bool exists() const { return value_ != nullptr; }
   explicit operator bool() const { return exists(); }
-  /// Returns whether the source sets the field. The model does not track this inside records, so a default
-  /// there counts as set if the record is.
-  bool is_set() const { return exists() && !is_default_; }
+  /// Returns whether the source sets the field. Inside a record, a default from blocks.def counts as set if
+  /// the record is.
+  bool is_set() const { return exists() && !is_default_ && !value_->is_default; }
   /// Returns the span of the value or, if it has none, that of the enclosing value or declaration.
   Span span() const { return span_; }
   /// Returns the span of the key if this is a map entry, and `span()` otherwise.

@@ -40,7 +40,9 @@ struct Lock {
   /// Kubernetes node ports by output tree and "APP/PORT". Unused entries are kept.
   std::map<std::string, std::map<std::string, std::int64_t>> node_ports = {};
   std::map<std::string, std::string> addresses =
-      {};                   ///< of the hosts that are given by DNS name, by that name
+      {};  ///< of the hosts that are given by DNS name, by that name
+  /// The file has version 1, under which a port without `allow_from` was open to everyone.
+  bool has_open_ports = false;
   bool usable = true;       ///< false after a parse error, so that missing entries are not reported
   bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.
 

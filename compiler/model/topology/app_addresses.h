@@ -30,7 +30,7 @@ class ClusterReader {
 struct ProxyListener {
   model::DeclId proxy;
   std::int64_t number;
-  model::Value allow_from;  ///< `none` if all clients may connect
+  model::Value allow_from;  ///< `none` if the source names no clients
 };
 
 /// Finds the listener for a port of an app. Prefers the service port, so that a further route to the app does

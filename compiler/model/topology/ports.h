@@ -4,14 +4,17 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "compiler/model/views.h"
 
 /// Who can connect to the ports of a service.
 namespace herdc::topology {
 
-/// The entry of `allow_from` that represents the addresses of the cluster's hosts.
+/// The entry of `allow_from` that represents the cluster's hosts and the `kubernetes_nodes`.
 inline constexpr std::string_view cluster_clients = "cluster";
+/// The entry of `allow_from` that admits everyone.
+inline constexpr std::string_view all_clients = "0.0.0.0/0";
 
 /// Returns whether the port sets `publish = false`.
 bool is_private(model::PortView port);
@@ -25,6 +28,12 @@ using Clients = model::ListView<model::Typed<std::string>>;
 
 /// Returns whether an `allow_from` excludes any client.
 bool is_restricted(Clients allow_from);
+
+/// Returns whether an `allow_from` has the entry "cluster".
+bool names_cluster(Clients allow_from);
+
+/// Returns the `nodes` of all `kubernetes` blocks of the cluster.
+std::vector<model::Typed<std::string>> kubernetes_nodes(const model::Model& model);
 
 /// Returns whether `allow_from` admits a client that `other` excludes. Both have CIDR blocks, or are absent.
 bool admits_others(Clients allow_from, Clients other);
