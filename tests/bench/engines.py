@@ -18,7 +18,8 @@ allow HERD7001 because "Nomad is not downloaded"
 machines ops { hosts = "ops[1..3]", address = "10.0.0.\\(host.number)" }
 volume data { host_path = "/srv/nomad" }
 service nomad from std.nomad.server { on = ops, memory = 1GiB, cpus = 1, mounts { "/data" = data } }
-slaves workers { hosts = "worker[1..200]", cpus = 64, memory = 256GiB, masters = nomad, attributes { disk = "ssd" } }
+slaves workers { hosts = "worker[1..200]", address = cidr_host("10.1.0.0/16", host.number),
+  cpus = 64, memory = 256GiB, masters = nomad, attributes { disk = "ssd" } }
 """,
     "Kubernetes": 'kubernetes k8s { context = "bench", namespace = "bench" }\n',
 }

@@ -216,7 +216,7 @@ stop_load() {
 versions() {
   local host
   for host in "${machines[@]}"; do
-    at_switch curl --silent --max-time 10 "http://$(address_of "$host"):8080/" || printf down
+    from_host "$host" curl --silent --max-time 10 "http://$(address_of "$host"):8080/" || printf down
     echo
   done | paste -s -d ' '
 }

@@ -28,6 +28,9 @@ own_network() { [[ $(readlink "$1") != "$(readlink /proc/self/ns/net)" ]]; }
 # at_switch COMMAND…: runs a command in the network namespace of the switch.
 at_switch() { nsenter --net="$switch" "$@"; }
 
+# from_host HOST COMMAND…: does the same in that of a host. Unlike the switch, it is admitted to the cluster's ports.
+from_host() { nsenter --target "${machine_pid[$1]}" --net "${@:2}"; }
+
 # new_machine HOST: boots a host whose disk has only the Docker images. Disks are in tmpfs, so they never outlive the
 # test.
 new_machine() {

@@ -5,6 +5,7 @@
 
 base_tags=(bookworm-20260824-slim trixie-20261123-slim) # that of Mesos, and the default; both name one image
 unlocked_tag=trixie-slim                                # names that image too, but herdc ships no pin for it
+lock_version=2                                          # a cached herd.lock of another version means an upgrade
 
 # Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
 docker_packages=(docker.io docker-cli)
@@ -48,7 +49,7 @@ prepare_fixtures() {
 prepare_base() {
   debian=$("$harness/debian.sh")
   stamp=$(stat -c '%s %Y' "$debian")
-  cached base "$(key_of <<<"$stamp ${base_tags[*]} $unlocked_tag${has_both_releases-}")" make_base
+  cached base "$(key_of <<<"$stamp ${base_tags[*]} $unlocked_tag${has_both_releases-} $lock_version")" make_base
   base=$cached
 }
 

@@ -17,7 +17,7 @@ component service site from small {
 
 service web from site {
   env { NAME = "web" }
-  ports { http = { listen = 8080, host_port = 80 } }
+  ports { http = { listen = 8080, host_port = 80, allow_from = "0.0.0.0/0" } }
   mounts { "/media" = uploads }
 }
 END
@@ -65,7 +65,7 @@ longest_gap() {
 }
 
 begin_case "a port returns to its service if the new proxy's check fails"
-change cluster.herd 'host_port = 80' 'host_port = 8080'
+change cluster.herd 'host_port = 80, allow_from = "0.0.0.0/0"' 'host_port = 8080'
 declare_in_project <<'END'
 proxy edge {
   on    = ops

@@ -10,7 +10,7 @@ volume rows { host_path = "/srv/rows0" }
 service web from small {
   on = "ops100"
   env { VERSION = "v1" }
-  ports { http = 8080 }
+  ports { http = { listen = 8080, allow_from = ["cluster", "10.77.0.1/32"] } }
   mounts { "/rows" = rows }
   health { path = "/", start_period = 1s, interval = 500ms }
 }

@@ -17,7 +17,7 @@ volume archive { host_path = "/srv/archive" }
 service web from small {
   on = "ops110" # web
   env { VERSION = "v1" }
-  ports { http = 8080 }
+  ports { http = { listen = 8080, allow_from = ["cluster", "10.77.0.1/32"] } }
   mounts { "/rows" = rows, "/named" = named }
   health { path = "/", start_period = 1s, interval = 500ms }
 

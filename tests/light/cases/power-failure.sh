@@ -26,9 +26,9 @@ new_numbers() { echo "$((++edits))" >>"$source/web/numbers"; }
 edits=0
 
 assert_numbers() {
-  wait_for 30 "the service" at_switch curl --silent --fail "http://$(address_of ops100):8080/"
+  wait_for 30 "the service" from_host ops100 curl --silent --fail "http://$(address_of ops100):8080/"
   assert_equal "the served bytes" "$(wc -c <"$source/web/numbers")" \
-    "$(at_switch curl --silent "http://$(address_of ops100):8080/numbers" | wc -c)"
+    "$(from_host ops100 curl --silent "http://$(address_of ops100):8080/numbers" | wc -c)"
 }
 
 # pause_after_docker COMMAND: until the next boot, that command of Docker does not return on the host.

@@ -19,7 +19,7 @@ service mailer from small {
 }
 END
 upload() { on "$1" docker exec web sh -c "echo $2 >/www/$2"; }
-download() { at_switch curl --silent --fail "http://$(address_of "$1"):8080/$2"; }
+download() { from_host "$1" curl --silent --fail "http://$(address_of "$1"):8080/$2"; }
 deploy
 assert_output 'web would start even if the disk of /mnt/share were missing' # it was empty before the start
 upload ops100 first

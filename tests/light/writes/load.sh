@@ -1,4 +1,4 @@
-# A load of writes for the service `web`, which must mount a volume at /rows and publish port 8080.
+# A load of writes for the service `web`, which must mount a volume at /rows and admit the switch to port 8080.
 require python3 rsync
 
 # Adds the program that stores a row to the image in $source/web.

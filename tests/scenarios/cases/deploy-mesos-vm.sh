@@ -52,7 +52,7 @@ service files {
   cpus   = 1
   args   = ["busybox", "httpd", "-f", "-p", "8000", "-h", "/data"]
   init   = true
-  ports { http = 8000 }
+  ports { http = { listen = 8000, allow_from = "10.77.0.0/24" } }
   mounts { "/data" = { volume = published, read_only = true } }
 }
 dhcp kea { on = ops }

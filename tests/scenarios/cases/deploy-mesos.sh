@@ -141,7 +141,7 @@ authorization() { echo "Authorization: Basic $(printf %s "$api_login" | base64 -
 console() { route ops100 "$1" "$2" --header @<(authorization); }
 
 query() {
-  PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 at_switch psql -XAtq --host "$(address_of ops110)" \
+  PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 from_host ops100 psql -XAtq --host "$(address_of ops110)" \
     --username postgres --command "$1"
 }
 
@@ -166,7 +166,7 @@ assert_pages() {
     assert_equal "the pages of both tiers on $host" \
       "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" "$(
         route "$host" web /
-        at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/"
+        from_host ops100 curl --silent --max-time 10 "http://$(address_of "$host"):10000/"
       )"
     assert_equal "the row that the app reads, through $host" kept "$(route "$host" web /row)"
     assert_equal "the app's configuration, through $host" web.prod.example.com "$(route "$host" web /site)"

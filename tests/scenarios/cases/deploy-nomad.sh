@@ -18,6 +18,8 @@ status_of() {
     --connect-to "::$(address_of "${via:-ops100}"):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
 }
 
+change cluster.herd 'std.nomad.server {' 'std.nomad.server {
+  ports { http { allow_from = ["cluster", "10.77.0.0/24"] } } # for status_of'
 deploy
 commit "First deployment"
 for host in "${machines[@]}"; do wait_for 60 "the page on $host" greets "$host" "Hello from Nomad"; done

@@ -48,7 +48,7 @@ component service httpd {
   cpus   = 1
   args   = ["busybox", "httpd", "-f", "-p", "8080", "-h", "/data"]
   init   = true
-  ports { http = 8080 }
+  ports { http = { listen = 8080, allow_from = "10.77.0.0/24" } }
 }
 
 volume published { host_path = "/srv/generated" }

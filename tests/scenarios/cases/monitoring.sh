@@ -4,7 +4,7 @@ everywhere machines/nodes/prepare.sh
 converge core/nodes-up.sh --wait 300
 
 # api HOST PATH FILTER: prints a part of a response of the Prometheus on HOST.
-api() { at_switch curl --silent --fail --max-time 10 "http://$(address_of "$1"):9090/api/v1/$2" | jq -r "$3"; }
+api() { from_host "$1" curl --silent --fail --max-time 10 "http://$(address_of "$1"):9090/api/v1/$2" | jq -r "$3"; }
 
 # has_targets HOST: tests whether the targets are exactly the exporters and the two servers, and whether all are up.
 has_targets() {

@@ -25,7 +25,7 @@ assert_isolated() {
 }
 
 log "a routed port becomes private"
-from_outside ops100 "$published" >/dev/null || fail "the published port is closed"
+from_inside ops100 "$published" || fail "the published port is closed"
 proxies=$(instances edge)
 sed -i '/^service web/,/^}/s/ports {.*/ports { http = { listen = 8080, publish = false } }/' "$source/cluster.herd"
 deploy
