@@ -242,8 +242,10 @@ void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticS
   }
   for (const auto& [label, route] : proxy.route()) {
     for (const auto port : topology::ports_of(route)) {
+      // The route has a copy of the port, without the default clients.
+      const auto clients = model::as<ServiceView>(model[port->owner]).ports()[port->key].allow_from();
       if (!address.empty() && !route.allow_from() && !topology::is_http(label, route) &&
-          (topology::is_private(port) || port.allow_from())) {
+          (topology::is_private(port) || topology::is_restricted(clients))) {
         sink.report(catalog::public_port, route.span(), port->key, model[port->owner].path, address)
             .about(proxy->span)
             .with_hint("set `allow_from` in the route to a list of networks, or to \"0.0.0.0/0\"");
@@ -326,30 +328,8 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// Docker forwards published ports past the INPUT chain, so a firewall such as ufw does not protect them.
 void check_public_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto proxy : all<model::ProxyView>(model)) check_public_routes(model, proxy, sink);
-  for (const auto service : all<ServiceView>(model)) {
-    if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
-    for (const auto& [name, port] : service.ports()) {
-      if (topology::is_private(port) || port.allow_from()) continue;
-      for (const auto host : service.on()) {
-        auto address = port.address().at(*host).value_or(std::string(model::everywhere));
-        const auto& machine = model.hosts[*host];
-        const bool is_everywhere =
-            port.address() ? address == model::everywhere : service.network() == "host";
-        if (address == model::everywhere) address = machine.address;
-        if (is_everywhere && !machine.public_address.empty()) address = machine.public_address;
-        if (address != machine.public_address && !topology::is_public_address(address)) continue;
-        sink.report(catalog::public_port, port.span(), name, service->path, address)
-            .about(service->span)
-            .with_hint("set `publish = false` if only containers on the same host connect to it")
-            .with_hint(
-                "otherwise set `allow_from` to \"cluster\", to a list of networks, or to \"0.0.0.0/0\"");
-        break;
-      }
-    }
-  }
 }
 
 }  // namespace herdc::checks

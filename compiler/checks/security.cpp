@@ -373,16 +373,17 @@ void check_capabilities(const Model& model, DiagnosticSink& sink) {
   std::ranges::for_each(all<model::JobView>(model), check);
 }
 
-/// On a host with a second interface, 0.0.0.0 may expose the port to the internet.
+/// A port with `ipv6` has no default clients, so a second interface of the host may expose it to the
+/// internet.
 void check_wildcard_addresses(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
-    if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
     for (const auto& [name, port] : service.ports()) {
-      if (const auto address = port.address().uniform(); address == "0.0.0.0" && !port.allow_from()) {
+      if (const auto address = port.address().uniform();
+          address == "0.0.0.0" && port.ipv6().is_true() && !port.allow_from()) {
         sink.report(catalog::wildcard_address, address.span(), name, service->path)
             .with_note(service->span, "the service is declared here")
-            .with_hint("remove `address` to publish the port only on the host's address from `machines`")
-            .with_fix(diagnostics::removal_fix(address.span()));
+            .with_hint("remove `ipv6` to admit only the cluster, or write `allow_from = \"0.0.0.0/0\"`")
+            .with_fix(diagnostics::removal_fix(port.ipv6().span()));
       }
     }
   }

@@ -60,8 +60,7 @@ void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
     sink.report(catalog::unrestrictable_port, app->span, app->path)
         .as_harm()
         .with_hint(
-            "if it is Chronos, set `api_login`; otherwise keep the agents on a private network, because "
-            "`allow_from` cannot restrict the ports of an app");
+            "if it is Chronos, set `api_login`; the firewall of an agent admits every task to its ports");
   }
   for (const auto rule : app.ingress()) {
     sink.report(catalog::open_route, rule.span(), *rule.host(), app->path)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "compiler/checks/default_clients.h"
 #include "compiler/checks/rules.h"
 #include "compiler/checks/stored_secrets.h"
 #include "compiler/checks/validate.h"
@@ -112,6 +113,15 @@ void generate_files(Cluster& cluster, const SourceMap& sources, const Inputs& in
     }
   });
   check_output_limit(cluster, inputs.limits, sink);
+}
+
+void report_unused_ports(const Compilation& c, DiagnosticSink& sink) {
+  std::set<FileId> own_files;
+  for (const auto& file : c.program.files) own_files.insert(file.id);
+  for (const auto& cluster : c.clusters) {
+    with_instance_notes(cluster.model, sink,
+                        [&] { checks::report_unused_ports(cluster.model, own_files, sink); });
+  }
 }
 
 /// Drops the recorded builds of images whose source has changed from the new herd.lock.
@@ -228,6 +238,7 @@ void conclude(Phase last, const Run& run) {
   report_unknown_codes(c.sources, run.sink);
   if (last <= Phase::graph || run.sink.has_errors()) return;
   c.session->report_unused_names();
+  report_unused_ports(c, run.sink);
   report_unused_suppressions(c.sources, run.sink);
   drop_outdated_builds(c);
   record_default_beside_debian_12(c);

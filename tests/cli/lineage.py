@@ -44,7 +44,7 @@ class Lineage(Case):
         verdicts = {f"{name.rsplit(':', 1)[0]}@{DIGESTS[name]}": {"linux/amd64": {"verdict": verdict, "settings": {}}}
                     for name, verdict in ((GOLANG, "dockerfile"), (TOOLS, "dockerfile"), (PET, "other-builder"))}
         self.write("herd.lock", json.dumps({"bases": DIGESTS, "debian_tag": DEBIAN_TAG, "verdicts": verdicts,
-                                            "version": 1}))
+                                            "version": 2}))
         self.write("shop/Dockerfile", DOCKERFILE)
         self.cluster(more=PROJECT)
 

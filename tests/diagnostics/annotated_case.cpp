@@ -72,7 +72,11 @@ int check(const std::string& repository, const std::string& path) {
                           choices_of(texts[std::string(entry)])};
   if (const auto code = code_of(the_case)) inputs.selected = {code->number};
   const auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
-  const auto list = pipeline::present(sink, compilation);
+  auto list = pipeline::present(sink, compilation);
+  // A case about another code does not have the clients of its ports.
+  if (const auto unused = catalog::unused_port.code.number; !inputs.selected.contains(unused)) {
+    std::erase_if(list, [&](const auto& d) { return d.code.number == unused; });
+  }
   const auto now = annotated(texts, std::string(entry), list, compilation.sources);
 
   std::string difference;

@@ -102,6 +102,10 @@ class Page {
     // An example has no secrets file, and some components declare secrets.
     std::erase_if(list,
                   [](const auto& d) { return d.code.number == catalog::missing_secret_values.code.number; });
+    // Nor does it have the clients of its ports.
+    if (name_ != diagnostics::code_text(catalog::unused_port.code)) {
+      std::erase_if(list, [](const auto& d) { return d.code.number == catalog::unused_port.code.number; });
+    }
     if (good(list)) return;
     fail(fmt::format("expected an example that {}:\n\n{}\nherdc reported:\n\n{}", expected, example,
                      list.empty() ? "nothing\n" : diagnostics::render_text(list, c.sources, {})));

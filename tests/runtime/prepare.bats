@@ -45,6 +45,23 @@ start_dockerd() {
 
 # --- The whole script ---
 
+@test "the ports of the tasks are restricted, except that of SSH, until the source opens them" {
+  local rules=$HERD_ROOT/etc/herd/firewall/shop.agent.tasks.rules
+  stub sshd 'printf "listenaddress %s\n" "[::]:22222" 0.0.0.0:22222 0.0.0.0:22'
+  write_prepare 'task_clients=(cluster network:back) task_ports=1; task_ports_of[ops1]="80 20000:32000"'
+  prepare_as 0
+  assert_status 0
+  assert_equal '4 -A HERD-INPUT -p tcp --dport 22222 -j RETURN' "$(head -n 1 "$rules")"
+  grep -q -- 'HERD-INPUT -p udp --dport 80 -j DROP' "$FAKE/iptables"
+  grep -q -- '--ctorigdstport 20000:32000 -s 10\.0\.0\.' "$FAKE/iptables"
+  assert_equal 2 "$(grep -c -- '^4 -A HERD-INPUT -p tcp --dport 80 -i br-herd-' "$rules")"
+
+  write_prepare ''
+  prepare_as 0
+  assert_output 'tasks_allow_from: all'
+  [[ ! -e $rules ]]
+}
+
 @test "a dry run changes nothing, a real one prepares the host, and the next one keeps it" {
   local rules=$HERD_ROOT/etc/herd/firewall/shop.agent.port.rules
   write_prepare 'directories=("$HERD_ROOT/disk/two words") boot_unit=herd-shop-ops.service

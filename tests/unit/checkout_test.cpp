@@ -18,7 +18,7 @@ service web { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = h
 /// A project on disk whose herd.lock lacks the ordinals of its hosts.
 struct NewProject {
   NewProject() {
-    const auto lock = fmt::format(R"({{"version": 1, "project_id": "{}", "bases": {{"{}": "sha256:{}"}}}})",
+    const auto lock = fmt::format(R"({{"version": 2, "project_id": "{}", "bases": {{"{}": "sha256:{}"}}}})",
                                   std::string(32, 'b'), "docker.io/library/debian:12", std::string(64, 'a'));
     REQUIRE(platform::replace_file({root.path(), "cluster.herd"}, source).ok());
     REQUIRE(platform::replace_file({root.path(), "herd.lock"}, lock).ok());

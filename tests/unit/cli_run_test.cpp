@@ -50,7 +50,7 @@ const std::string service =
     "service web { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }\n";
 
 const std::string lock =
-    "{\"version\": 1, \"bases\": {\"docker.io/library/debian:12\": \"sha256:" + std::string(64, 'a') +
+    "{\"version\": 2, \"bases\": {\"docker.io/library/debian:12\": \"sha256:" + std::string(64, 'a') +
     "\"}}\n";
 
 TEST_CASE("check exits with status 0, 1 or 2") {

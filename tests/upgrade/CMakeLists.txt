@@ -1,5 +1,5 @@
 # Tests that what a released herdc has left still works. See README.md.
-foreach(subject copies projects records surface)
+foreach(subject copies ports projects records surface)
   herdc_test(
     upgrade/${subject}
     NEEDS herdc

@@ -2,8 +2,9 @@
 import json
 import re
 
-# A service's script has its data paths, variables and ports in `docker run`, in `at_host`, and in `secret_env`.
-SCRIPT_FACT = re.compile(r"(?m)^ +(--(?:mount|env|publish|expose)=.*|[\w.-]+\) address=.*|secret_env\+=\([^)]+\))")
+# A service's script has data paths, variables and ports in `docker run`, `restrictions`, `at_host` and `secret_env`.
+SCRIPT_FACT = re.compile(r"(?m)^ +(--(?:mount|env|publish|expose)=.*|restrict .*|"
+                         r"[\w.-]+\) address=.*|secret_env\+=\([^)]+\))")
 GATE = re.compile(r"(?m)^(?:gate|members)=\([^)]*\)")
 # Own images have the hash of their inputs as their tag, and each version marks a missing pin in its own way.
 VOLATILE = re.compile(r":[0-9a-f]{32}\b|unpinned\.invalid/|@sha256:(?![0-9a-f]{64})\S*")
@@ -19,6 +20,7 @@ def read_app(document):
 
 READERS = {
     "core/*.sh": lambda text: SCRIPT_FACT.findall(text) + [" ".join(gate.split()) for gate in GATE.findall(text)],
+    "machines/*/prepare.sh": lambda text: re.findall(r"(?m)^task_clients=.*", text),
     "images/*/Dockerfile": lambda text: [VOLATILE.sub("", line) for line in re.findall(r"(?m)^FROM .*", text)],
     "haproxy/*.cfg": lambda text: re.findall(r"(?m)^\s+(bind \S+)", text),
     "marathon/*.json": lambda text: read_app(json.loads(text)),

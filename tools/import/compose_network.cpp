@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "tools/import/compose_converter.h"
@@ -254,6 +255,9 @@ void ServiceConverter::add_ports() {
     }
     entries.push_back(port.published == 0 ? Entry{"publish", false} : Entry{"address", port.address});
     if (port.published != 0 && port.has_ipv6) entries.push_back({"ipv6", true});
+    if (port.published != 0 && !port.address.starts_with("127.")) {
+      entries.push_back({"allow_from", std::string(topology::all_clients)});
+    }
     block_.put("ports", name, entries, port.source);
     if (const auto identifier = Name::parse(name); identifier && port.protocol == "tcp") {
       port_names_.emplace(std::to_string(port.listen), *identifier);

@@ -425,6 +425,8 @@ void add_placeholder_scheduler(Draft& draft) {
   machines.set("hosts", "master1");
   machines.set("address", "192.0.2.1");
   auto& scheduler = draft.add("service", "marathon");
+  scheduler.comment =
+      "To keep the apps open to everyone, set `tasks_allow_from = \"0.0.0.0/0\"` in your agents.";
   scheduler.set("image", Name("std.marathon.base"));
   scheduler.set("provides", "marathon");
   scheduler.set("on", machines.name);

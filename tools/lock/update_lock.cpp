@@ -25,8 +25,6 @@ using tools::CompiledProject;
 using tools::Project;
 using tools::ProjectCheck;
 
-constexpr std::uint64_t max_entry_bytes = 16u << 20;
-
 /// Everything that can be pinned, in all clusters and in all compiled environments.
 struct Pinnable {
   std::vector<image::ThirdPartyImage> third_party;
@@ -152,20 +150,6 @@ void print_packages(const sema::Lock& before, const std::map<std::string, std::s
   }
 }
 
-/// Returns whether this run has seen every user of herd.lock. It has not if `choices` select one variant of
-/// the project, or if another entry file in the directory shares the lock.
-bool sees_all_users(const Project& project, const pipeline::Compilation& c,
-                    const sema::BuildConfig& choices) {
-  if (choices != sema::BuildConfig{}) return false;
-  const auto is_other_entry = [&](const std::string& name) {
-    if (!name.ends_with(".herd") || c.sources.find(name)) return false;
-    const auto text = project.files->read(name, max_entry_bytes);
-    return !text || ("\n" + *text).find("\ncluster ") != std::string::npos;
-  };
-  const auto names = project.files->list("");
-  return names && std::ranges::none_of(*names, is_other_entry);
-}
-
 }  // namespace
 
 sema::Lock with_project_id(sema::Lock lock) {
@@ -212,7 +196,7 @@ Result<LockUpdate> update_lock(const Project& project, tools::CompileSettings co
   const bool pinned_any =
       lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts || lock.debs != first.lock.debs;
   if (!complete && !pinned_any) return LockUpdate{};
-  if (complete && sees_all_users(project, first, compile.choices)) {
+  if (complete && tools::sees_all_users(project, first, compile.choices)) {
     std::erase_if(lock.addresses,
                   [&](const auto& entry) { return !pinnable.dns_names.contains(entry.first); });
     prune_pins(pinnable.third_party, settings, lock, environment);

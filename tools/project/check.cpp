@@ -257,6 +257,19 @@ bool needs_environment(const CompiledProject& run) {
   return session != nullptr && session->evaluator().symbols().lacks_selection;
 }
 
+bool sees_all_users(const Project& project, const pipeline::Compilation& c,
+                    const sema::BuildConfig& choices) {
+  constexpr std::uint64_t max_entry_bytes = 16u << 20;
+  if (choices != sema::BuildConfig{}) return false;
+  const auto is_other_entry = [&](const std::string& name) {
+    if (!name.ends_with(".herd") || c.sources.find(name)) return false;
+    const auto text = project.files->read(name, max_entry_bytes);
+    return !text || ("\n" + *text).find("\ncluster ") != std::string::npos;
+  };
+  const auto names = project.files->list("");
+  return names && std::ranges::none_of(*names, is_other_entry);
+}
+
 std::string environment_of_tree(const CompiledProject& run, const std::string& path) {
   constexpr std::string_view generated = "generated/";
   const auto at = path.rfind(generated);

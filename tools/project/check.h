@@ -45,6 +45,10 @@ std::vector<std::string> environments_of(const sema::Program& program);
 /// all. The only result for a project without environments is "".
 std::vector<std::string> selected_environments(const CompiledProject& run, const CompileSettings& settings);
 
+/// Returns whether a command that has compiled `c` sees every user of herd.lock. It does not if `choices`
+/// select one variant of the project, or if another entry file in the directory shares the lock.
+bool sees_all_users(const Project& project, const pipeline::Compilation& c, const sema::BuildConfig& choices);
+
 /// Infers the environment from the path of a generated file: "staging" for `generated/shop-staging/x`.
 /// Returns "" unless `run` `needs_environment` and exactly one matches.
 std::string environment_of_tree(const CompiledProject& run, const std::string& path);

@@ -120,7 +120,7 @@ class Generator {
     ignore(unit.view.log().driver().exists(), "log.driver");
     ignore(!unit.view.log().options().empty(), "log.options");
     for (const auto& [key, port] : unit.view.ports()) {
-      ignore(port.allow_from().exists(), "allow_from");
+      ignore(port.allow_from().is_set(), "allow_from");
       ignore(port.labels().exists(), "ports.labels");
       if (port.service() && *port.service() != unit.ports.at(key) &&
           model::engine_with(model_, *unit.view, &schema::EngineTraits::has_task_network)) {

@@ -120,10 +120,8 @@ LocalProxy local_proxy(Selection& selection, const Unit& unit) {
     route.https_redirect = false;
     // Requests come from Docker's gateway, and only this machine can send them.
     auto record = *route.source;
-    if (std::erase_if(record.fields,
-                      [](const auto& entry) { return entry.first == field::route::allow_from; })) {
-      selection.note("Ignores `allow_from`", proxy.name);
-    }
+    std::erase_if(record.fields, [](const auto& entry) { return entry.first == field::route::allow_from; });
+    if (route.source.allow_from().is_set()) selection.note("Ignores `allow_from`", proxy.name);
     sources.push_back(model::make_shared_value(std::move(record), route.span));
     route.source = model::RouteView(sources.back());
     for (const auto& secret : {route.users, route.ca}) {

@@ -194,7 +194,8 @@ class Emitter {
                      .hosts = addresses(model_.hosts_of(id)),
                      .architecture = std::string(topology::architecture_of(model_[id])),
                      .architecture_span = topology::architecture_field(model_[id]).span(),
-                     .agent = agent_restriction(model_, id)};
+                     .agent = agent_restriction(model_, id),
+                     .tasks = task_restriction(model_, id)};
     result.report_interval = model::evaluator_of(model_).alerts().interval();
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     return result;

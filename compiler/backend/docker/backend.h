@@ -41,6 +41,7 @@ inline constexpr std::array fields = {
     field::slaves::address,
     field::slaves::directories,
     field::slaves::allow_from,
+    field::slaves::tasks_allow_from,
     field::base::repository,
     field::base::tag,
     field::image::name,

@@ -129,7 +129,7 @@ struct Restriction {
   std::string port;
   Word address;               ///< On which the port is published.
   std::string target;         ///< "PROTOCOL HOST_PORT CONTAINER_PORT"
-  std::vector<Word> clients;  ///< CIDR blocks, and "cluster".
+  std::vector<Word> clients;  ///< The clients of `allow_only` in runtime/host/firewall.sh.
 };
 
 /// The `allow_from` of an agent pool.
@@ -142,6 +142,16 @@ struct AgentRestriction {
 
 /// Returns std::nullopt unless `group` is a pool whose agents have a restricted port.
 std::optional<AgentRestriction> agent_restriction(const model::Model& model, model::DeclId group);
+
+/// The `tasks_allow_from` of an agent pool.
+struct TaskRestriction {
+  std::vector<std::string> clients;  ///< As in a `Restriction`.
+  Span span;
+  std::vector<std::string> ports = {};  ///< For each host of the pool, words such as "31000:32000".
+};
+
+/// Returns std::nullopt unless `group` is a pool whose tasks have restricted ports.
+std::optional<TaskRestriction> task_restriction(const model::Model& model, model::DeclId group);
 
 /// The complete definition of a service's containers, from which its script is rendered.
 struct Container {

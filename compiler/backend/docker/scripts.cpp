@@ -313,6 +313,20 @@ void add_agent_restriction(artifact::Lines& lines, const AgentRestriction& agent
   }
 }
 
+/// Does the same for the ports of the tasks.
+void add_task_restriction(artifact::Lines& lines, const TaskRestriction& tasks,
+                          const std::vector<HostAddress>& hosts) {
+  lines.add("").add("# The clients that may connect to the tasks.");
+  lines.add("task_clients=" + literals(tasks.clients), tasks.span);
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (i == 0) {
+      lines.add("task_ports=" + literal(tasks.ports[i]));
+    } else if (tasks.ports[i] != tasks.ports[0]) {
+      lines.add(fmt::format("task_ports_of[{}]={}", literal(hosts[i].name), literal(tasks.ports[i])));
+    }
+  }
+}
+
 }  // namespace
 
 artifact::Lines service_script(const Container& container) {
@@ -424,6 +438,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
   }
   lines.add(")");
   if (host_setup.agent) add_agent_restriction(lines, *host_setup.agent, host_setup.hosts);
+  if (host_setup.tasks) add_task_restriction(lines, *host_setup.tasks, host_setup.hosts);
   lines.add("").add("prepare_main \"$@\"");
   return lines;
 }

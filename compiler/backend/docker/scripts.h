@@ -92,6 +92,7 @@ struct HostSetup {
   std::string architecture;
   Span architecture_span;
   std::optional<AgentRestriction> agent;
+  std::optional<TaskRestriction> tasks;
   std::vector<Directory> directories = {};
   std::string boot_unit = {};  ///< The unit's file name; empty if the group runs no services.
   bool is_isolated = false;    ///< The hosts isolate their containers.

@@ -523,6 +523,14 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
       properties.push_back(
           backend::property("allow_from", join(agent->clients, " "), Effect::update_in_place, {agent->span}));
     }
+    if (const auto tasks = task_restriction(model, group)) {
+      const std::set ports(tasks->ports.begin(), tasks->ports.end());
+      properties.push_back(backend::property("tasks_allow_from", join(tasks->clients, " "),
+                                             Effect::update_in_place, {tasks->span}));
+      properties.push_back(backend::property("task ports",
+                                             join(std::vector(ports.begin(), ports.end()), ", "),
+                                             Effect::update_in_place, {tasks->span}));
+    }
     if (const auto mode = model::ClusterView(model[model.cluster]).isolation(); has_isolation(model, group)) {
       properties.push_back({"isolation", *mode, Effect::update_in_place, mode.span()});
     }

@@ -7,6 +7,7 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 
@@ -27,6 +28,7 @@ std::string_view is_https(const Proxy& proxy) {
 
 void add_allow_list(Lines& lines, const Proxy& proxy, const Route& route) {
   const auto networks = route.source.allow_from();
+  if (topology::names_cluster(networks)) return;  // the firewall restricts the listener; see `proxy_ports`
   for (const auto network : networks) {
     if (route.http) {
       add_client_acl(lines, proxy, "allowed", {*network, network.span()});

@@ -86,7 +86,9 @@ class BypassCheck {
 
   void run() {
     for (const auto& route : proxy_.routes) {
-      if (route.valid && !restriction_of(route).empty()) add_restricted(route);
+      // The default of a service port says nothing about who may use the app.
+      const bool is_default = route.source.allow_from() && !route.source.allow_from().is_set();
+      if (route.valid && !is_default && !restriction_of(route).empty()) add_restricted(route);
       for (const auto& pattern : route.patterns) {
         if (pattern.port == 0) routes_[pattern.host].emplace(to_lower(pattern.path), &route);
       }
@@ -151,7 +153,7 @@ class BypassCheck {
   /// A route for a port replaces the one that `service_ports` would add.
   bool check_service_port(const Route& route, const RoutePattern& pattern) {
     if (!topology::admits_others(route.source.allow_from(), service_ports_.allow_from()) ||
-        !is_service_port(model_, service_ports_, pattern.port)) {
+        !service_ports_.allow_from().is_set() || !is_service_port(model_, service_ports_, pattern.port)) {
       return false;
     }
     report_lifted(pattern, pattern.text, "allow_from", "`service_ports`");

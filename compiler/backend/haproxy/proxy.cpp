@@ -107,9 +107,13 @@ void check_virtual_ip(const model::Model& model, model::VipView vip, DiagnosticS
 void check_trusted_proxies(model::ProxyView declaration, const Proxy& proxy, DiagnosticSink& sink) {
   if (!topology::is_open_to_the_public(declaration.trusted_proxies())) return;
   for (const auto& route : proxy.routes) {
-    if (!route.valid || !route.http || !topology::is_restricted(route.source.allow_from())) continue;
-    sink.report(catalog::inapplicable_route_field, route.source.allow_from().span(), "allow_from",
-                route.label, "any client can claim an allowed address")
+    const auto clients = route.source.allow_from();
+    if (!route.valid || !route.http || !topology::is_restricted(clients) ||
+        topology::names_cluster(clients)) {
+      continue;
+    }
+    sink.report(catalog::inapplicable_route_field, clients.span(), "allow_from", route.label,
+                "any client can claim an allowed address")
         .with_note(proxy.trusted_proxies_span, "the `X-Forwarded-For` of these networks is trusted")
         .with_hint("list only the load balancers in `trusted_proxies`");
     return;

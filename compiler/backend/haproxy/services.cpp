@@ -9,6 +9,7 @@
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -72,7 +73,8 @@ Value published_address(const Model& model, ProxyView proxy) {
                                            : model::make_shared_value(std::move(addresses), span);
 }
 
-Value published_port(const Value& address, const Value& number, DeclId owner, std::string name) {
+Value published_port(const Value& address, const Value& number, DeclId owner, std::string name,
+                     topology::Clients allow_from = {}) {
   namespace port = schema::field::port;
   model::Record record{BlockType::port,
                        {{port::listen, number},
@@ -82,6 +84,8 @@ Value published_port(const Value& address, const Value& number, DeclId owner, st
                        std::move(name)};
   // The statistics describe one host, and stay on its address.
   if (!address.is_none() && record.key != "stats") record.fields.push_back({port::address, address});
+  // Only the firewall knows the cluster's present hosts, and which connections come from its own containers.
+  if (topology::names_cluster(allow_from)) record.fields.emplace_back(port::allow_from, *allow_from.raw());
   return model::make_shared_value(std::move(record), number.span);
 }
 
@@ -96,7 +100,7 @@ Value proxy_ports(const Model& model, ProxyView proxy, DeclId owner, ProvenanceG
   for (const auto& [label, route] : proxy.route()) {
     for (const auto& pattern : topology::patterns_of(label, route)) {
       if (const auto name = fmt::format("route-{}", pattern.port); pattern.port != 0) {
-        ports[name] = published_port(address, {pattern.port, pattern.span}, owner, name);
+        ports[name] = published_port(address, {pattern.port, pattern.span}, owner, name, route.allow_from());
       }
     }
   }

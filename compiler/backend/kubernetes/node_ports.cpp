@@ -4,6 +4,8 @@
 
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/routes.h"
 
 namespace herdc::kubernetes {
 namespace {
@@ -44,6 +46,25 @@ std::map<std::string, RoutedPort, NaturalLess> routed_ports(const model::Model& 
   return ports;
 }
 
+/// herdc does not manage the firewalls of the nodes, so whoever reaches one needs no proxy.
+void check_restricted_routes(const model::Model& model, const backend::NodePorts& assigned,
+                             DiagnosticSink& sink) {
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
+    for (const auto& [label, route] : proxy.route()) {
+      if (!route.auth() && !topology::is_restricted(route.allow_from())) continue;
+      for (const auto port : topology::ports_of(route)) {
+        if (!assigned.contains({port->owner, port->key})) continue;
+        sink.report(catalog::open_node_port, route.span(), label, model[port->owner].path)
+            .as_harm()
+            .about(proxy->span)
+            .with_note({}, "Kubernetes opens a node port to everyone who can reach a node")
+            .with_hint("admit only the proxies to the node ports, in the firewall of the nodes");
+        break;
+      }
+    }
+  }
+}
+
 }  // namespace
 
 backend::NodePorts assign_node_ports(const model::Model& model, const std::string& tree,
@@ -80,6 +101,7 @@ backend::NodePorts assign_node_ports(const model::Model& model, const std::strin
     }
     assigned[{routed.port->owner, routed.port->key}] = number;
   }
+  check_restricted_routes(model, assigned, sink);
   return assigned;
 }
 

@@ -44,11 +44,20 @@ inline constexpr std::array model_rules = {
 namespace honoured {
 namespace field = schema::field;
 inline constexpr std::array fields = {
-    field::cluster::targets,    field::slaves::hosts,   field::slaves::address, field::slaves::mac,
-    field::slaves::directories, field::slaves::masters, field::slaves::package, field::slaves::flags,
-    field::slaves::attributes,  field::slaves::env,     field::slaves::secrets,
-    field::slaves::allow_from,  // used by the Docker backend, in prepare.sh
-    field::slaves::ssh,         // used by the Ansible backend, which runs provision.sh
+    field::cluster::targets,
+    field::slaves::hosts,
+    field::slaves::address,
+    field::slaves::mac,
+    field::slaves::directories,
+    field::slaves::masters,
+    field::slaves::package,
+    field::slaves::flags,
+    field::slaves::attributes,
+    field::slaves::env,
+    field::slaves::secrets,
+    field::slaves::allow_from,        // used by the Docker backend, in prepare.sh
+    field::slaves::tasks_allow_from,  // the same
+    field::slaves::ssh,               // used by the Ansible backend, which runs provision.sh
 };
 }  // namespace honoured
 

@@ -18,10 +18,12 @@ void client_state(const backend::Input& input, const backend::TreeDiff& compared
 
 /// The fields of a pool that apply to Nomad clients. Other backends use `mac`, `directories` and `ssh`.
 inline constexpr std::array client_fields = {
-    schema::field::slaves::hosts,   schema::field::slaves::address,     schema::field::slaves::mac,
-    schema::field::slaves::ssh,     schema::field::slaves::directories, schema::field::slaves::masters,
-    schema::field::slaves::package, schema::field::slaves::attributes,  schema::field::slaves::nomad,
-    schema::field::slaves::env,     schema::field::slaves::secrets,
+    schema::field::slaves::hosts,       schema::field::slaves::address,
+    schema::field::slaves::mac,         schema::field::slaves::ssh,
+    schema::field::slaves::directories, schema::field::slaves::masters,
+    schema::field::slaves::package,     schema::field::slaves::attributes,
+    schema::field::slaves::nomad,       schema::field::slaves::env,
+    schema::field::slaves::secrets,     schema::field::slaves::tasks_allow_from,
 };
 
 }  // namespace herdc::nomad

@@ -127,7 +127,7 @@ Model build_model(Evaluator& ev) {
   add_hosts(ev, model);
   mark_used_declarations(model);
   add_settings_to_env(ev, model);
-  restrict_unauthenticated_ports(ev, model);
+  add_default_clients(ev, model);
   check_emitted_names(ev, model);
   check_requirements(ev, model);
   add_input_files(ev, model);  // Requirements can read data files.

@@ -5,8 +5,11 @@
 
 namespace herdc::sema {
 
-/// Sets `allow_from = "cluster"` on each published port that has no `allow_from`, in the services whose image
-/// is `unauthenticated`. Requires `model.dockerfile_bases`.
-void restrict_unauthenticated_ports(Evaluator& ev, model::Model& model);
+/// Makes "cluster" the clients of each published port, `service_ports` block and pool whose source names
+/// none. Requires `model.dockerfile_bases`.
+///
+/// If the lock `has_open_ports`, it reports them instead, and leaves them open. A rollback tolerates that
+/// error, and so deploys the source as it ran.
+void add_default_clients(Evaluator& ev, model::Model& model);
 
 }  // namespace herdc::sema

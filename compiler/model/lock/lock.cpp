@@ -13,7 +13,10 @@
 namespace herdc::sema {
 namespace {
 
-constexpr std::int64_t version = 1;
+// Both versions of herd.lock have the same members. An earlier herdc refuses the second, because it would
+// open each port that has no `allow_from`.
+constexpr std::int64_t version_with_open_ports = 1, version = 2;
+constexpr std::int64_t version_of_builds = 1;
 constexpr std::int64_t max_ordinal = 1'000'000'000;
 
 bool is_hexadecimal(std::string_view text, std::size_t digits) {
@@ -44,7 +47,8 @@ class LockReader {
     Lock lock;
     const auto* found = document.member("version");
     if (found == nullptr || found->integer() == nullptr) return report_invalid("missing version"), lock;
-    if (*found->integer() != version) {
+    lock.has_open_ports = *found->integer() == version_with_open_ports;
+    if (*found->integer() != version && !lock.has_open_ports) {
       return report_invalid(fmt::format("unsupported version {}; expected {}", *found->integer(), version)),
              lock;
     }
@@ -391,8 +395,8 @@ Result<std::map<std::string, model::Build>> parse_builds(std::string_view text) 
   const auto document = json::parse(text);
   if (!document) return document.failure();
   const auto* found = document->member("version");
-  if (found == nullptr || found->integer() == nullptr || *found->integer() != version) {
-    return Failure{fmt::format("unsupported version; expected {}", version)};
+  if (found == nullptr || found->integer() == nullptr || *found->integer() != version_of_builds) {
+    return Failure{fmt::format("unsupported version; expected {}", version_of_builds)};
   }
   const auto* images = document->member("images");
   if (images == nullptr || images->object() == nullptr) return Failure{"missing `images`"};
@@ -417,7 +421,9 @@ std::string write_lock(const Lock& lock) {
     }
     ordinals[cluster] = std::move(by_service);
   }
-  json::Value::Object document{{"version", version}, {"bases", bases}, {"ordinals", ordinals}};
+  json::Value::Object document{{"version", lock.has_open_ports ? version_with_open_ports : version},
+                               {"bases", bases},
+                               {"ordinals", ordinals}};
   if (!lock.project_id.empty()) document["project_id"] = lock.project_id;
   if (!lock.debian_tag.empty()) document["debian_tag"] = lock.debian_tag;
   json::Value::Object packages;

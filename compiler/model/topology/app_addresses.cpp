@@ -105,8 +105,7 @@ class AddressAdvisor {
   void add_listener() {
     const auto proxies = cluster_.declared(schema::BlockType::proxy);
     const bool has_number = port_.service() && !routed_ports().contains(*port_.service());
-    const auto number = has_number ? *port_.service() : free_service_port();
-    if (!has_number) add_service_port(number);
+    if (!has_number) add_service_port(free_service_port());
     if (proxies.empty()) return add_proxy();
 
     const auto service_ports_of = [&](DeclId proxy) {
@@ -118,11 +117,7 @@ class AddressAdvisor {
     const auto service_ports = service_ports_of(proxy);
     const model::ServicePortsView selection(service_ports);
     if (!selection) {
-      change_proxy(proxy, fmt::format("`service_ports {{ {} }}`", cluster_only()));
-    } else if (!selection.allow_from()) {
-      // The other apps may be meant to be public, so only this port is restricted.
-      change_proxy(proxy, fmt::format("`route \":{}\" {{ to = {}.ports.{}, {} }}`", number, app_, name_,
-                                      cluster_only()));
+      change_proxy(proxy, "`service_ports {}`");
     } else if (selection.apps() && std::ranges::count(selection.apps().to_vector(), request_.app) == 0) {
       changes_.push_back(fmt::format("in the proxy `{}`, add `{}` to the `apps` of `service_ports`",
                                      cluster_.path_of(proxy), app_));
@@ -143,23 +138,8 @@ class AddressAdvisor {
     const auto machines = cluster_.declared(schema::BlockType::machines);
     const auto hosts = machines.empty() ? "HOSTS" : cluster_.path_of(machines.front());
     const auto vip = machines.empty() ? "" : vip_for(machines.front());
-    changes_.push_back(fmt::format("declare `proxy edge {{ on = {}, service_ports {{ {} }}{} }}`{}", hosts,
-                                   cluster_only(), vip.empty() ? "" : ", " + vip,
-                                   vip.empty() ? "" : vip_remark));
-  }
-
-  /// Returns an `allow_from` that follows the hosts of each environment. On the proxy's own host, a client
-  /// has an address in one of Docker's networks.
-  std::string cluster_only() {
-    std::vector<std::string> groups;
-    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
-      for (const auto id : cluster_.declared(kind)) {
-        const auto addresses = cluster_.addresses_of(id);
-        if (std::ranges::count(addresses, "") == 0) groups.push_back(cluster_.path_of(id) + ".hosts");
-      }
-    }
-    const auto hosts = groups.size() == 1 ? groups.front() : fmt::format("concat({})", join(groups, ", "));
-    return fmt::format(R"(allow_from = concat([for h in {}: "\(h.address)/32"], ["172.16.0.0/12"]))", hosts);
+    changes_.push_back(fmt::format("declare `proxy edge {{ on = {}, service_ports {{}}{} }}`{}", hosts,
+                                   vip.empty() ? "" : ", " + vip, vip.empty() ? "" : vip_remark));
   }
 
   void give_single_address(DeclId proxy) {

@@ -59,6 +59,18 @@ bool is_restricted(Clients allow_from) {
          std::ranges::none_of(allow_from, [](auto network) { return network->ends_with("/0"); });
 }
 
+bool names_cluster(Clients allow_from) {
+  return std::ranges::any_of(allow_from, [](auto network) { return *network == cluster_clients; });
+}
+
+std::vector<model::Typed<std::string>> kubernetes_nodes(const model::Model& model) {
+  std::vector<model::Typed<std::string>> nodes;
+  for (const auto kubernetes : model::all<model::KubernetesView>(model)) {
+    for (const auto node : kubernetes.nodes()) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 bool admits_others(Clients allow_from, Clients other) {
   if (!is_restricted(other)) return false;
   if (!allow_from) return true;

@@ -149,7 +149,7 @@ class WithProject(Audit):
         super().setUp()
         pin = Layout().manifest(BASE)["digest"]
         self.write("cluster.herd", CLUSTER)
-        self.write("herd.lock", encoded({"version": 1, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
+        self.write("herd.lock", encoded({"version": 2, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
             f"docker.io/library/tiny@{pin}": {
                 "linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids,
                                   "settings": {}}}}}))

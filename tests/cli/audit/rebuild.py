@@ -74,7 +74,7 @@ class Rebuild(Case):
         self.write("cluster.herd", CLUSTER)
         self.write("web/Dockerfile", DOCKERFILE)
         self.write("web/site", "")
-        self.write("herd.lock", encoded({"version": 1, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
+        self.write("herd.lock", encoded({"version": 2, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
             f"docker.io/library/tiny@{pin}": {
                 "linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids, "settings": {}}}}}))
         self.write("bin/docker", DOCKER).chmod(0o755)

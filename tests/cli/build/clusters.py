@@ -18,7 +18,7 @@ cluster west from site { domain = "west.example.com", other = east }
 class Clusters(Case):
     def setUp(self):
         super().setUp()
-        self.write("herd.lock", json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 2}))
         self.write("cluster.herd", TWO)
 
     def script(self, tree):

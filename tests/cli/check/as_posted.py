@@ -16,7 +16,7 @@ FOUND = [  # source line and diagnostic code
     ("IP             = host.address", "HERD4112"),
     ("restart   = \"on-failure:10\"", "HERD4111"),
     ("ports { http = 4400 }", "HERD6321"),
-    ("check = \"/master/state.json\"", "HERD6410"),
+    ("check      = \"/master/state.json\"", "HERD6410"),
 ]
 
 

@@ -124,7 +124,7 @@ class Dockerfiles(Case):
 
     def test_copy_has_expanded_references(self):
         verdicts = {f"docker.io/library/debian@{DIGEST}": {"linux/arm64": {"verdict": "unknown"}}}
-        self.write("herd.lock", json.dumps({"bases": BASES, "verdicts": verdicts, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": BASES, "verdicts": verdicts, "version": 2}))
         lines = self.generated('ARG BASE=alpine\nFROM "${BASE}" AS on-arm64\nFROM on-$TARGETARCH\n'
                                'RUN --mount="from=${BASE},target=/x" cat << EOF\nFROM $BASE\nEOF\n',
                                'build_args { BASE = "debian" }, platform = "linux/arm64"')
@@ -169,7 +169,7 @@ class Dockerfiles(Case):
 
     def test_directives_stay_at_the_top(self):
         digest = "sha256:" + "1" * 64
-        self.write("herd.lock", json.dumps({"bases": BASES | {"docker.io/docker/dockerfile:1": digest}, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": BASES | {"docker.io/docker/dockerfile:1": digest}, "version": 2}))
         lines = self.generated("\ufeff# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM `\r\n  debian\r\n")
         self.assertRegex(lines[0], f"^# syntax=docker.io/docker/dockerfile(:1)?@{digest}$")
         self.assertEqual(lines[1], "# escape=`")

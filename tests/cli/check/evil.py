@@ -131,7 +131,7 @@ ROWS = list(evil_rows(ROOT / "tests/harness/strings/evil.tsv"))
 class Evil(Case):
     def setUp(self):
         super().setUp()
-        self.bases = json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 1}, indent=2) + "\n"
+        self.bases = json.dumps({"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 2}, indent=2) + "\n"
         self.write("herd.lock", self.bases)
 
     def run_herdc(self, source, *words):

@@ -20,13 +20,19 @@ KUBERNETES = 'kubernetes kube { context = "test", namespace = "shop", nodes = ["
 APP = "app client from small { env { API = %s } }\n"
 SERVICE = "service client { image = std.debian.image, on = %s, cpus = 1, memory = 1GiB, env { API = %s } }\n"
 ENDPOINT = "api.ports.http.endpoint"
+AGENTS = 'slaves cattle { hosts = "cow1", address = "10.0.2.1", masters = mesos }\n' + MARATHON.replace(
+    "marathon {", "mesos {").replace(
+    '"marathon"', '"mesos-master", output zk = "zk://ops1:2181/mesos"').replace("8080", "5050")
 ONE_HOST = 'proxy edge { on = "ops1", service_ports {} }\n'
 TWO_HOSTS = "proxy edge { on = ops, service_ports {} }\n"
+OPEN = 'service_ports { allow_from = "0.0.0.0/0" }'
 DNS = 'network lan { subnet = "10.0.0.0/16" }\ndns bind { on = ops }\n'
 
 
 class AppAddresses(Case):
     def source(self, more, api="", cluster=""):
+        if AGENTS not in more:  # the default would not admit the tasks
+            more = more.replace("service_ports {}", OPEN)
         self.write("cluster.herd", (CLUSTER % {"more": more, "api": api, "cluster": cluster}).replace(",  }", " }"))
         self.lock()
 
@@ -69,7 +75,7 @@ class AppAddresses(Case):
         self.write("cluster.herd", moved)
         self.assertIn("[HERD7046]: the address of `api` will be unavailable", self.herdc("plan").err)
         route = 'route ":10000" { to = api.ports.http }'
-        self.write("cluster.herd", moved.replace("service_ports {}", "service_ports {}, " + route))
+        self.write("cluster.herd", moved.replace(OPEN, f"{OPEN}, {route}"))
         plan = self.herdc("plan")
         self.assert_code(plan, 0)
         self.assertNotIn("HERD7046", plan.err)
@@ -117,7 +123,7 @@ class AppAddresses(Case):
         return changes
 
     def assert_solved(self, attempt, more, changes, ports="ports { http = 80 }"):
-        self.source(more + APP % attempt)
+        self.source(more.replace(MARATHON, MARATHON + AGENTS) + APP % attempt)
         text = (self.directory / "cluster.herd").read_text()
         self.write("cluster.herd", re.sub(r"(?m)^app api .*", f"app api from small {{ {ports} }}", text))
         self.assertEqual(self.paste_solution(attempt), changes)
@@ -140,32 +146,28 @@ class AppAddresses(Case):
     def test_the_solution_has_only_the_missing_parts(self):
         taken = "app other-api from small { ports { http = { service = 10000 } } }\n"
         for attempt in "api.address", '"http://api:80"':
-            for more, changes in ((MARATHON, 3), (MARATHON + ONE_HOST + taken, 3), (KUBERNETES, 1),
+            for more, changes in ((MARATHON, 3), (MARATHON + ONE_HOST + taken, 2), (KUBERNETES, 1),
                                   (MARATHON + 'proxy edge { on = "ops1", route ":90" { to = api.ports.http } }\n', 1)):
                 with self.subTest(attempt=attempt, more=more):
                     self.assert_solved(attempt, more, changes)
-        self.assert_solved("api.address", MARATHON + TWO_HOSTS, changes=4, ports="")
+        self.assert_solved("api.address", MARATHON + TWO_HOSTS, changes=3, ports="")
 
     def test_the_solution_admits_only_the_cluster(self):
-        agents = 'slaves cattle { hosts = "cow1", address = "10.0.2.1", masters = mesos }\n' + MARATHON.replace(
-            "marathon {", "mesos {").replace(
-            '"marathon"', '"mesos-master", output zk = "zk://ops1:2181/mesos"').replace("8080", "5050")
         route = 'route "www.example.com" { to = api.ports.http, allow_from = ["10.9.0.0/16"] }'
-        for proxy, changes in ("", 3), (f'proxy edge {{ on = "ops1", {route} }}\n', 3), (ONE_HOST, 3):
+        for proxy, changes in ("", 3), (f'proxy edge {{ on = "ops1", {route} }}\n', 3), (ONE_HOST, 2):
             with self.subTest(proxy):
-                self.assert_solved("api.address", MARATHON + agents + proxy, changes)
+                self.assert_solved("api.address", MARATHON + proxy, changes)
                 result = self.herdc("build")
                 self.assert_code(result, 0)
                 self.assertNotIn("HERD6448", result.err)
-                config = (self.directory / "generated/demo/haproxy/edge.cfg").read_text()
-                self.assertIn("10.0.2.1/32", config)
+                self.assertIn("10000 10000 cluster\n", (self.directory / "generated/demo/core/edge.sh").read_text())
         self.assert_error("HERD4221", "each environment needs its own", MARATHON + TWO_HOSTS + APP % ENDPOINT)
 
     def test_the_error_shows_the_address_of_a_service(self):
         for client in APP % "marathon.url", SERVICE % ("other", "marathon.url"):
-            self.source(MARATHON + client)
+            self.source(MARATHON + AGENTS + client)
             address = re.search("help: write `(.*?)`", self.herdc("check").err)[1]
-            self.source(MARATHON + client.replace("marathon.url", address))
+            self.source(MARATHON + AGENTS + client.replace("marathon.url", address))
             result = self.herdc("check")
             self.assert_code(result, 0)
             self.assertNotIn("HERD4153", result.err)
@@ -199,7 +201,8 @@ class AppAddresses(Case):
         self.assert_error("HERD6091", "add the network of 10.0.1.1", cluster("other", "10.0.0.0/24"))
         self.assert_error("HERD6091", "Docker's address", cluster("ops", "10.0.0.0/24"))
         self.assert_error("HERD6091", "add the network of 10.0.5.1",
-                          KUBERNETES + ONE_HOST.replace("{}", '{ allow_from = ["10.0.0.0/24"] }') + APP % ENDPOINT)
+                          KUBERNETES + ONE_HOST.replace("{}", '{ allow_from = ["10.0.0.0/24"] }') + APP % ENDPOINT +
+                          'allow HERD6807 because "a test"\n')
         self.assert_error("HERD6091", "expects a PROXY header",
                           cluster("other", "0.0.0.0/0").replace("edge {", 'edge { proxy_protocol = ["10.0.0.0/8"],'))
         on_host_network = cluster("ops", "10.0.0.0/24")

@@ -26,7 +26,7 @@ class Settings(Plan):
 
     def record(self, row):
         self.write("herd.lock", json.dumps({
-            "version": 1, "bases": {"docker.io/library/postgres:15": DIGEST},
+            "version": 2, "bases": {"docker.io/library/postgres:15": DIGEST},
             "verdicts": {f"docker.io/library/postgres@{DIGEST}": {"linux/amd64": {"verdict": "dockerfile", **row}}}}))
 
     def test_a_volume_needs_its_own_mount(self):

@@ -43,7 +43,7 @@ class ServerNames(Case):
     def build(self, route):
         self.write("cluster.herd", self.SOURCE.replace("ROUTE", route))
         lock = {"addresses": {"door.example.net": "203.0.113.1"}, "bases": BASES, "debian_tag": DEBIAN_TAG,
-                "version": 1}
+                "version": 2}
         self.write("herd.lock", json.dumps(lock))
         return self.herdc("build")
 
@@ -138,9 +138,9 @@ class Changes(Plan):
             self.assertIn(f"\n    db:{address}\n", self.script("shop"))
 
     def test_allow_from_changes_in_place(self):
-        self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "cluster" }'))
+        self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "10.0.0.0/16" }'))
         self.assertEqual(self.actions(), {"db@ops1": "update in place", "db@ops2": "update in place"})
-        self.assertIn('\n  restrict "$address" tcp 5432 5432 cluster\n', self.script("db"))
+        self.assertIn('\n  restrict "$address" tcp 5432 5432 10.0.0.0/16\n', self.script("db"))
 
     def test_peers_are_not_probed_on_a_port_that_excludes_them(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "10.0.0.0/24" }'))
@@ -163,7 +163,7 @@ class Compose(Case):
             bases[("docker.io/" if "/" in image else "docker.io/library/") + image] = "sha256:" + "0" * 64
         verdicts = {f"{name.rsplit(':', 1)[0]}@{digest}": {"linux/amd64": {"verdict": "dockerfile", "settings": {}}}
                     for name, digest in bases.items()}
-        self.write("herd.lock", json.dumps({"bases": bases, "verdicts": verdicts, "version": 1}))
+        self.write("herd.lock", json.dumps({"bases": bases, "verdicts": verdicts, "version": 2}))
         result = self.herdc("build")
         self.assert_code(result, 0)
         self.assertNotIn("[HERD", result.err)

@@ -9,8 +9,8 @@ from herdc import Case, main
 SURFACE = {
     "commands": 35,
     "options": 97,
-    "fields": 608,
-    "diagnostic codes": 500,
+    "fields": 609,
+    "diagnostic codes": 504,
 }
 
 

@@ -89,7 +89,7 @@ class Case(unittest.TestCase):
             self.lock()
 
     def lock(self, ordinals=None):
-        document = {"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 1}
+        document = {"bases": BASES, "debian_tag": DEBIAN_TAG, "version": 2}
         if ordinals is not None:
             document["ordinals"] = {"demo": {"web": ordinals}}
         self.write("herd.lock", json.dumps(document, indent=2, sort_keys=True) + "\n")

@@ -212,6 +212,8 @@ class Compose(Import):
         self.assert_code(self.herdc("build"), 0)
         script = next(self.directory.glob("generated/*/core/web.sh")).read_text()
         self.assertEqual(re.findall(r"--publish=(\S+)", script), [":8080:80/tcp", "0.0.0.0:81:81/tcp"])
+        self.assertNotIn("restrict ", script)
+        self.assertEqual(self.source().count('allow_from = "0.0.0.0/0"'), 2)
 
     def test_former_names_are_kept_or_lost(self):
         network = {"networks": {"back": None}}

@@ -33,7 +33,7 @@ class ProjectId(Case):
 
     def test_merge_conflicts(self):
         self.write("cluster.herd", "cluster demo {}\n")
-        conflict = '{\n<<<<<<< HEAD\n%s=======\n%s>>>>>>> other\n"version": 1\n}\n'
+        conflict = '{\n<<<<<<< HEAD\n%s=======\n%s>>>>>>> other\n"version": 2\n}\n'
         ours, theirs = (f'"project_id": "{digit * 32}",\n' for digit in "ab")
         self.write("herd.lock", conflict % (ours, theirs))
         self.assert_one(self.herdc("lock"), "HERD7014")
@@ -289,7 +289,7 @@ class StandardPins(Case):
         self.write("cluster.herd", self.SOURCE)
         digest = "sha256:" + "a" * 64
         for tag in "bullseye-1-slim", DEBIAN_TAG:
-            self.write("herd.lock", json.dumps({"version": 1, "debian_tag": tag, "bases": {self.DEBIAN + tag: digest}}))
+            self.write("herd.lock", json.dumps({"version": 2, "debian_tag": tag, "bases": {self.DEBIAN + tag: digest}}))
             self.assertEqual(self.base(), f"docker.io/debian:{tag}@{digest}")
             self.assertEqual(self.locked()["debian_tag"], tag)
 

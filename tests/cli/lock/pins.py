@@ -197,7 +197,7 @@ class Updates(Pins):
         self.project(service("db", '"postgres:16"'))
 
     def test_a_pin_without_a_verdict_is_completed_but_not_moved(self):
-        self.write("herd.lock", json.dumps({"version": 1, "bases": {POSTGRES: self.first}}))
+        self.write("herd.lock", json.dumps({"version": 2, "bases": {POSTGRES: self.first}}))
         result = self.herdc("build")
         self.assert_code(result, 0)
         self.assertEqual(result.err.count("warning[HERD4147]"), result.err.count("[HERD"), str(result))

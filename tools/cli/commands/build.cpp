@@ -99,6 +99,14 @@ void check_locked(CompiledProject& run, const Options& options) {
   }
 }
 
+/// Returns whether a build without errors proves that the source names the clients of all ports that an
+/// earlier release left open. herd.lock then gets the present version, under which a new port is closed.
+bool completes_upgrade(const Project& project, const CompiledProject& run, const Options& options) {
+  const auto& c = run.compilation;
+  return c.lock.has_open_ports && !options.locked && !options.compare &&
+         tools::sees_all_users(project, c, options.choices);
+}
+
 /// Writes the files of one compilation, and appends to `outcomes`. Returns the exit status.
 int write(const Project& project, CompiledProject& run, const std::string& directory,
           tools::TreeOutcomes& outcomes, const Options& options, Environment& environment) {
@@ -232,6 +240,9 @@ int write_all_environments(const Project& project, const std::string& directory,
   tools::TreeOutcomes outcomes;
   std::vector<const CompiledProject*> written;
   bool has_lock_changed = false;
+  if (auto& first = *check.runs.front(); completes_upgrade(project, first, options)) {
+    first.compilation.lowered.lock.has_open_ports = false;
+  }
   for (std::size_t i = 0; i < check.runs.size(); ++i) {
     auto& run = check.runs[i];
     if (has_lock_changed) {  // the first compilation would drop the new entries of the other environments
@@ -280,6 +291,7 @@ int run_build(const Options& options, Environment& environment) {
   }
   tools::check_other_environments(*project, settings_of(options, environment), *run);
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
+  if (completes_upgrade(*project, *run, options)) run->compilation.lowered.lock.has_open_ports = false;
   const auto ended = stopwatch(options, environment);
   if (options.compare) {
     const auto checked = tools::check_builds(*project, *run);

@@ -325,6 +325,7 @@ Status check_secret_arguments(const SecretOptions& given) {
 ProjectCheck compile_for_secrets(const Project& project, const Options& options, Environment& environment) {
   const auto& [action, names] = options.secret;
   auto settings = settings_of(options, environment);
+  settings.tolerates_harm = true;  // an upgrade may have to repair the secrets first
   if (action != "generate") settings.last = pipeline::Phase::graph;
   if (action == "import" && names.empty()) return tools::check_project(project, settings);
   ProjectCheck selected;

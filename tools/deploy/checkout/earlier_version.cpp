@@ -151,6 +151,7 @@ Result<CommittedVersion> open_commit(const std::string& root, const std::string&
   auto later_locks = read_later_locks(root, commit, environment);
   const auto text = overlay->read(lock_path, pipeline::max_lock_bytes);
   if (auto lock = text ? parse_valid_lock(*text) : sema::Lock{}; lock && !later_locks.empty()) {
+    if (!text) lock->has_open_ports = later_locks.front().has_open_ports;
     for (const auto& later : later_locks) add_missing_pins(later, *lock);
     overlay->contents[lock_path] = sema::write_lock(*lock);
   }

@@ -69,4 +69,11 @@ directories() {
   directory /var/lib/herd/data/edge 0:0 0755
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 4400 4400 cluster
+  restrict "$address" tcp 5432 5432 cluster
+  restrict "$address" tcp 10000 10000 cluster
+}
+
 service_main "$@"

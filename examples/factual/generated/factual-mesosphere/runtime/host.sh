@@ -1886,6 +1886,7 @@ bridge_of() {
 # allow_only MATCH CLIENT...: prints the rules that admit only the CLIENTs and this host, including its containers.
 # MATCH starts with the IP version. A CLIENT is a CIDR block, or `cluster` for the deployment's hosts in /etc/hosts.
 # `cluster:BLOCK` admits those addresses of a block that have not left the cluster; see load_firewall.sh.
+# `network:NAME` admits this host's containers on a further network of the cluster.
 allow_only() {
   local match=$1 interface client
   bridge_of "$first_name"
@@ -1897,6 +1898,9 @@ allow_only() {
       echo "@$deployment ${match#4 }"
     elif [[ $client == cluster:* ]]; then
       echo "@$deployment ${match#4 } -s ${client#*:} -j RETURN"
+    elif [[ $client == network:* ]]; then
+      bridge_of "${first_name}_own_${client#*:}"
+      echo "$match -i $REPLY -j RETURN"
     else
       echo "$match -s $client -j RETURN"
     fi

@@ -58,4 +58,10 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 15432 5432 cluster
+  restrict "$address" udp 8125 8125 cluster
+}
+
 service_main "$@"

@@ -54,4 +54,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 8080 8080 cluster
+}
+
 service_main "$@"

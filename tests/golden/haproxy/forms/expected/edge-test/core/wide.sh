@@ -57,4 +57,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 7001 7001 cluster
+}
+
 service_main "$@"

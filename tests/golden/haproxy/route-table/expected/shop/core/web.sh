@@ -60,4 +60,11 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 82 82 cluster
+  restrict "$address" tcp 80 80 cluster
+  restrict "$address" tcp 81 81 cluster
+}
+
 service_main "$@"

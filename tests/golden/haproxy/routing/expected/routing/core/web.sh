@@ -56,4 +56,11 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 8001 8001 cluster
+  restrict "$address" tcp 8000 8000 cluster
+  restrict "$address" tcp 8443 8443 cluster
+}
+
 service_main "$@"

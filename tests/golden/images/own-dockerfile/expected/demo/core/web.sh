@@ -55,4 +55,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 80 80 cluster
+}
+
 service_main "$@"

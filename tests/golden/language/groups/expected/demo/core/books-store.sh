@@ -57,4 +57,9 @@ directories() {
   directory /srv/books-data 0:0 0755 volume=books-data
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 8080 8080 10.0.0.0/16
+}
+
 service_main "$@"

@@ -56,4 +56,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 8081 8080 10.0.0.0/16
+}
+
 service_main "$@"

@@ -57,4 +57,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 9100 9100 cluster
+}
+
 service_main "$@"

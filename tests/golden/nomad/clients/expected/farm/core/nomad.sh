@@ -99,6 +99,14 @@ directories() {
   directory /srv/nomad 4646:4646 0750 replicated volume=nomad-data
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 4646 4646 cluster
+  restrict "$address" tcp 4647 4647 cluster
+  restrict "$address" tcp 4648 4648 cluster
+  restrict "$address" udp 4648 4648 cluster
+}
+
 # Checks of outcomes: the name, the timeout in seconds, and the command.
 declared_checks() {
   run_check certificate 10 /usr/local/bin/nomad-expiry

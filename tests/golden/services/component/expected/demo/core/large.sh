@@ -61,4 +61,9 @@ directories() {
   directory /srv/large 0:0 0755 volume=large-data
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 6001 6000 cluster
+}
+
 service_main "$@"

@@ -58,4 +58,9 @@ directories() {
   directory /srv/small 0:0 0755 volume=small-data
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 6000 6000 cluster
+}
+
 service_main "$@"

@@ -58,4 +58,10 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" udp 5353 5353 cluster
+  restrict "$address" tcp 8081 80 cluster
+}
+
 service_main "$@"

@@ -54,4 +54,10 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict 0.0.0.0 udp 53 53 cluster
+  restrict 0.0.0.0 tcp 8080 8080 cluster
+}
+
 service_main "$@"

@@ -68,4 +68,9 @@ directories() {
   directory "$path_1" 0:0 0755 volume=varied-own
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$publish_1" tcp 80 80 cluster
+}
+
 service_main "$@"

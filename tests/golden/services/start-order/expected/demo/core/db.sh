@@ -60,4 +60,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 5432 5432 cluster
+}
+
 service_main "$@"

@@ -66,4 +66,9 @@ directories() {
   directory /disk/bills 0:0 0755 volume=bills-data
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 5432 5432 cluster
+}
+
 service_main "$@"

@@ -56,4 +56,9 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 9141 9141 cluster
+}
+
 service_main "$@"

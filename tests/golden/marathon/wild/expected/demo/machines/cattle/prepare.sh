@@ -17,4 +17,8 @@ agent_clients=(cluster)
 agent_units=mesos-
 agent_port=5051
 
+# The clients that may connect to the tasks.
+task_clients=(cluster)
+task_ports='5432 31000:32000'
+
 prepare_main "$@"

@@ -12,4 +12,8 @@ declared_architecture=amd64
 directories=(
 )
 
+# The clients that may connect to the tasks.
+task_clients=(cluster)
+task_ports=20000:32000
+
 prepare_main "$@"
