@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "compiler/checks/data_directories.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
@@ -32,6 +33,17 @@ bool can_share_a_host(const Model& model, AppView app) {
   const bool versions_overlap = app.upgrade() ? !stops_all_tasks_first(app) : !is_single;
   if (!versions_overlap) return !is_single && !is_one_per_host;
   return !is_one_per_host || model::engine_with(model, app, &schema::EngineTraits::packs_tasks);
+}
+
+/// Returns the writable mount of a `host_path` that has a vital directory. The result may be absent.
+model::MountView vital_host_mount(const Model& model, Workload workload) {
+  for (const auto& directory : vital_directories(model, workload)) {
+    const auto mount = workload.mounts()[mount_holding(model, workload, directory.path).value_or("")];
+    if (mount && !mount.read_only().is_true() && VolumeView(model[*mount.volume()]).host_path().exists()) {
+      return mount;
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -80,13 +92,16 @@ void check_unshared_volumes(const Model& model, DiagnosticSink& sink) {
 
 void check_host_directories(const Model& model, DiagnosticSink& sink) {
   for (const auto app : all<AppView>(model)) {
-    const auto mount = topology::stateful_host_mount(model, app);
-    if (!mount) continue;
+    const auto first = topology::stateful_host_mount(model, app);
+    if (!first) continue;
+    const auto vital = vital_host_mount(model, Workload(*app));
+    const auto mount = vital ? vital : first;
     const bool is_shared = can_share_a_host(model, app);
     if (!is_shared && (*app.instances() > 1 || has_host_constraint(app, {"CLUSTER", "IS", "LIKE"}))) continue;
     sink.report(
             catalog::app_in_host_directory, mount.span(), app->path, model[*mount.volume()].path,
             is_shared ? "two of its tasks can run on one host" : "its next task can start on another host")
+        .as_harm(vital && (!is_shared || is_exclusive_writer(model, Workload(*app))))
         .about(app->span)
         .with_hint("give the volume a `size` instead of a `host_path`, so that each task keeps its own")
         .with_hint("if the tasks do not depend on these files, set `replication = \"stateless\"`");

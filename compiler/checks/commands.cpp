@@ -9,8 +9,10 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/formats/dockerfile/steps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/workloads.h"
 
@@ -93,6 +95,38 @@ bool has_shell_entrypoint(const Model& model, ImageRef reference) {
   return false;
 }
 
+/// Returns the arguments that no shell interprets.
+std::vector<ProcessString> literal_arguments(const Model& model, Workload workload) {
+  std::vector<ProcessString> arguments;
+  if (has_shell_entrypoint(model, workload.image())) return arguments;
+  for (const auto& string : process_strings(workload)) {
+    if (string.name != "args" && string.name != "entrypoint") continue;
+    arguments.push_back(string);
+    if (is_shell_command_option(string.text)) break;
+  }
+  return arguments;
+}
+
+/// Returns whether a variable is meant to hold a secret. A server would take its name as the password.
+bool is_secret_variable(const Model& model, Workload workload, std::string_view name) {
+  const auto value = env_var(workload, name);
+  return value && (!model::secrets_in(model, value).empty() || dockerfile::looks_like_secret(name, "word"));
+}
+
+/// Returns whether the program of `workload` receives `written` unchanged, in an argument or a variable. A
+/// variable with several commands is a script, which the program may pass to a shell.
+bool receives_literally(const Model& model, Workload workload, std::string_view written) {
+  const auto has_it = [&](const ProcessString& string) {
+    return string.text.find(written) != std::string::npos;
+  };
+  const auto is_plain_variable = [&](const ProcessString& string) {
+    return has_it(string) && env_var(workload, string.name) && string.text.find("; ") == std::string::npos &&
+           string.text.find('\n') == std::string::npos;
+  };
+  return std::ranges::any_of(process_strings(workload), is_plain_variable) ||
+         std::ranges::any_of(literal_arguments(model, workload), has_it);
+}
+
 void check_argument_syntax(const Model& model, Workload workload, DiagnosticSink& sink) {
   // The Marathon backend reports `$PORT0` in an app that has no ports.
   const bool ignores_ports = workload.is_app() && workload.ports().empty();
@@ -100,20 +134,19 @@ void check_argument_syntax(const Model& model, Workload workload, DiagnosticSink
     return (looks_like_env_name(name) || env_var(workload, name)) &&
            !(ignores_ports && name.starts_with("PORT"));
   };
-  if (has_shell_entrypoint(model, workload.image())) return;
+  const auto is_secret = [&](std::string_view name) { return is_secret_variable(model, workload, name); };
   std::string previous;
-  for (const auto& [name, text, span] : process_strings(workload)) {
-    if (name != "args" && name != "entrypoint") continue;
+  for (const auto& [name, text, span] : literal_arguments(model, workload)) {
     const bool is_operator = is_shell_operator(text, std::exchange(previous, text));
     const auto found = is_operator ? std::string_view(text) : find_variable_reference(text, is_set);
     if (!found.empty()) {
       sink.report(catalog::unexpanded_variable, span, found)
+          .as_harm(!find_variable_reference(text, is_secret).empty())
           .with_hint(
               workload.is_app()
                   ? "use `cmd`, which runs in a shell; inside a container, the port is the one in `ports`"
                   : "write the value itself, or run a shell: \"sh\", \"-c\", \"exec …\"");
     }
-    if (is_shell_command_option(text)) return;
   }
 }
 
@@ -318,6 +351,21 @@ void check_shell_syntax(const Model& model, DiagnosticSink& sink) {
   for (const auto image : all<ImageView>(model)) {
     for (const auto command : check_commands(image)) check_command_syntax(command, sink);
   }
+}
+
+bool is_harmful_literal(const Model& model, std::string_view written) {
+  const auto name = trim(written, "${} ");
+  const bool names_secret = std::ranges::any_of(model.declarations, [&](const Declaration& declaration) {
+    return declaration.kind == schema::BlockType::secret && declaration.name == name;
+  });
+  // No shell has a variable with a hyphen. It reads `${session-key}` as `$session` with the default "key".
+  if (names_secret && name.find('-') != std::string_view::npos) return true;
+  if (!names_secret && !written.starts_with('$')) return false;  // many programs fill in `{{ name }}`
+  return std::ranges::any_of(all<Workload>(model),
+                             [&](Workload one) { return receives_literally(model, one, written); }) ||
+         std::ranges::any_of(all<model::JobView>(model), [&](model::JobView job) {
+           return receives_literally(model, Workload(model::as_service(*job)), written);
+         });
 }
 
 /// A copied program without the executable bit fails with "permission denied".

@@ -446,7 +446,8 @@ void check_quorum_size(const Model& model, DiagnosticSink& sink) {
                           : sink.report(catalog::wrong_quorum, value.span(), quorum, members, path,
                                         quorum < majority ? "a network partition can cause a split brain"
                                                           : "they stop even though a majority is healthy");
-      finding.with_note(found.service.on().span(), "the members run on these hosts")
+      finding.as_harm(quorum < majority)
+          .with_note(found.service.on().span(), "the members run on these hosts")
           .with_hint(fmt::format("the majority of {} is {}; use `quorum(self.hosts)` to compute it", members,
                                  majority))
           .with_fix(diagnostics::replacement_fix(value.span(), "quorum(self.hosts)"));

@@ -55,6 +55,29 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
   return strings;
 }
 
+std::string settings_text(const Model& model, Workload workload) {
+  std::string text;
+  const auto merged = with_image_defaults(model, workload);
+  for (const auto& string : process_strings(Workload(merged))) {
+    const bool is_word = string.name == "args" || string.name == "entrypoint";
+    text += is_word ? " " + string.text : "\n" + string.name + "=" + string.text + "\n";
+  }
+  const auto add_files = [&](model::Typed<model::Files> named) {
+    for (const auto id : named->files) text += "\n" + model.files[id].bytes;
+  };
+  if (const auto service = model::as<ServiceView>(*workload)) {
+    for (const auto named : service.config().files()) add_files(named);
+    for (const auto& [path, named] : service.config().mounts()) add_files(named);
+    for (const auto& [path, content] : service.config().content()) {
+      for (const auto variant : AnyView(content).variants()) text += "\n" + variant.text().value_or("");
+    }
+  }
+  for (const auto image : image_chain(model, workload.image())) {
+    if (const auto* file = dockerfile_of(model, image)) text += "\n" + file->bytes;
+  }
+  return to_lower(text);
+}
+
 AnyView env_var(Workload workload, std::string_view name) {
   return AnyView(model::env_value(*workload, name));
 }

@@ -38,6 +38,10 @@ struct ProcessString {
 /// A string that differs per host is listed for every host, or only for `host` if that is valid.
 std::vector<ProcessString> process_strings(Workload workload, HostId host = {});
 
+/// Returns the settings of a workload in lowercase, for a search for options: its variables, its command, its
+/// configuration files and the Dockerfiles of its images. Each starts on a new line.
+std::string settings_text(const Model& model, Workload workload);
+
 /// Returns the environment variable `name` of `workload`. See `model::env_value`.
 AnyView env_var(Workload workload, std::string_view name);
 

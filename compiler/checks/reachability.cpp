@@ -254,6 +254,22 @@ void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticS
   }
 }
 
+/// Returns whether a service shows any sign of encrypting its connections itself.
+bool may_use_tls(const Model& model, ServiceView service) {
+  constexpr std::string_view signs[] = {"tls", "ssl", "cert", "certs", "certificate"};
+  constexpr std::string_view negations[] = {"disable", "disabled", "false", "no", "off", "skip"};
+  if (std::ranges::any_of(service.ports(),
+                          [](const auto& port) { return port.second.speaks() == "https"; })) {
+    return true;
+  }
+  auto settings = settings_text(model, Workload(*service));
+  for (const auto secret : service.secrets()) settings += "\n" + model[*secret].name;
+  std::ranges::replace_if(settings, [](char c) { return !is_letter(c) && c != '\n'; }, '_');
+  return std::ranges::any_of(split(settings, "\n"), [&](const std::string& line) {
+    return name_has_word(line, signs) && !name_has_word(line, negations);
+  });
+}
+
 }  // namespace
 
 /// There is no overlay network, so a client on another host can reach only what the host publishes.
@@ -291,10 +307,11 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       }
       if (reported.insert(id).second) {
         sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
+            .as_harm(!may_use_tls(model, target))
             .about(target->span)
             .with_hint("set `encryption = true` in the `cluster` block")
             .with_hint("or set `address` to that of a private network, and `public_address` to this one")
-            .with_hint("if the programs encrypt the connections themselves, suppress this warning");
+            .with_hint("if the programs encrypt the connections themselves, suppress this");
       }
       return;
     }

@@ -39,7 +39,8 @@ void run_rules(std::span<const Rule> rules, const model::Model& model, Diagnosti
   for (std::size_t i = 0; i < findings.size(); ++i) {
     auto& finding = findings[i];
     const bool repeated = entries[i].rule->once_per_span && sink.find(finding.code, finding.span) != nullptr;
-    if (!entries[i].superseded && !repeated) sink.add(std::move(finding));
+    // The finding that takes the place of this one may be a mere warning.
+    if (finding.is_harm || (!entries[i].superseded && !repeated)) sink.add(std::move(finding));
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <span>
+#include <string_view>
 
 #include "compiler/checks/rule.h"
 
@@ -10,6 +11,10 @@ namespace herdc::checks {
 
 /// Returns the table of general rules. Run it with `run_rules`.
 std::span<const Rule> rules();
+
+/// Returns whether `written`, such as `${session-key}`, which names a declaration but is not interpolated,
+/// becomes a wrong value. It may also be meant for a shell or for the templates of a program.
+bool is_harmful_literal(const model::Model& model, std::string_view written);
 
 /// The signature of the functions below, each of which implements one entry of the table.
 using RuleFunction = void(const model::Model& model, DiagnosticSink& sink);

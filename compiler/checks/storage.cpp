@@ -4,10 +4,9 @@
 
 #include <set>
 
+#include "compiler/checks/data_directories.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/formats/dockerfile/parse.h"
-#include "compiler/model/build_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
@@ -68,7 +67,48 @@ bool writes_overlap(const HostMount& one, const HostMount& other) {
   return is_within(one.path, other.path) || is_within(other.path, one.path);
 }
 
-void report_overlap(const Model& model, const HostMount& first, const HostMount& second,
+/// Returns the directories on the host in which a service keeps a database through `mount`.
+std::vector<std::string> database_paths(const Model& model, const HostMount& mount) {
+  const Workload workload(model[mount.service]);
+  std::vector<std::string> paths;
+  if (!is_exclusive_writer(model, workload)) return paths;
+  for (const auto& directory : vital_directories(model, workload)) {
+    if (mount_holding(model, workload, directory.path) == mount.container) {
+      paths.push_back(mount.path + directory.path.substr(mount.container.size()));
+    }
+  }
+  return paths;
+}
+
+bool mixes_databases(const Model& model, const HostMount& one, const HostMount& other) {
+  if (one.service == other.service) return false;
+  const auto paths = database_paths(model, one);
+  return !paths.empty() && std::ranges::any_of(database_paths(model, other),
+                                               [&](const auto& path) { return contains(paths, path); });
+}
+
+/// Calls `visit` with each two mounts that write to one directory of a host, in the order of the source.
+template <class Visitor>
+void for_each_overlap(const Model& model, const Visitor& visit) {
+  for (const auto& mounts : model::mounts_by_host(model)) {
+    for (std::size_t i = 0; i < mounts.size(); ++i) {
+      for (std::size_t k = 0; k < i; ++k) {
+        const auto &one = mounts[k], &other = mounts[i];
+        // Preparing or restoring the data of another container is a purpose of jobs.
+        if (one.service != other.service &&
+            (model.jobs.contains(one.service) || model.jobs.contains(other.service))) {
+          continue;
+        }
+        if (!writes_overlap(one, other)) continue;
+        const bool in_source_order = host_path_span(model, one) < host_path_span(model, other) ||
+                                     (one.volume == other.volume && one.span < other.span);
+        visit(in_source_order ? one : other, in_source_order ? other : one);
+      }
+    }
+  }
+}
+
+void report_overlap(const Model& model, const HostMount& first, const HostMount& second, bool has_databases,
                     DiagnosticSink& sink) {
   const bool same_volume = first.volume == second.volume;
   const auto span_of = [&](const HostMount& mount) {
@@ -78,8 +118,12 @@ void report_overlap(const Model& model, const HostMount& first, const HostMount&
   if (first.service != second.service) {
     const auto& inner = first.path.size() < second.path.size() ? second.path : first.path;
     sink.report(catalog::shared_data, span_of(second), service, model[second.service].path, inner)
+        .as_harm(has_databases)
         .with_note(span_of(first), fmt::format("`{}` writes here", service))
-        .with_hint("give each service its own volume, or mount it with `{ volume = …, read_only = true }`");
+        .with_hint(
+            has_databases
+                ? "give each service its own volume; two databases corrupt each other's files"
+                : "give each service its own volume, or mount it with `{ volume = …, read_only = true }`");
   } else if (same_volume) {
     sink.report(catalog::mounted_twice, second.span, service, volume)
         .with_note(first.span, fmt::format("it is also mounted at `{}`", first.container))
@@ -123,54 +167,6 @@ void check_mount_target(const Model& model, Workload workload, const std::string
 }
 
 // Persistent data
-
-/// A directory whose data must outlive the container, and the span where the image declares that.
-struct DataDirectory {
-  std::string path;
-  Span span;
-  bool is_volume = false;  ///< Docker mounts an anonymous volume here, even below another mount.
-};
-
-std::string without_final_slash(const std::string& path) {
-  return path.substr(0, path.find_last_not_of('/') + 1);
-}
-
-/// Adds the paths of the `VOLUME` instructions in the target stage, in both shell form and JSON form.
-void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file,
-                            std::vector<DataDirectory>& directories) {
-  for (const auto& instruction :
-       dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image))) {
-    if (instruction.keyword != "VOLUME") continue;
-    for (const auto& word : instruction.words) {
-      const Span span{file.source, static_cast<std::uint32_t>(word.range.begin),
-                      static_cast<std::uint32_t>(word.range.end)};
-      for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
-        const auto path = replace_all(item, "\"", "");
-        if (path.starts_with('/') && path.find('$') == std::string::npos) {
-          directories.push_back({without_final_slash(path), span, true});
-        }
-      }
-    }
-  }
-}
-
-/// Returns the data directories of a workload's image. `keeps` overrides the images below it, even if it is
-/// empty.
-std::vector<DataDirectory> data_directories(const Model& model, Workload workload) {
-  std::vector<DataDirectory> directories;
-  for (const auto id : model::image_lineage(model, *workload)) {
-    if (const auto* settings = model::settings_of(model, id)) {
-      for (const auto& path : settings->volumes) {
-        directories.push_back({without_final_slash(path), model[id].span, true});
-      }
-    }
-    const auto image = model::as<ImageView>(model[id]);
-    for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
-    if (image.keeps()) break;
-    if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(image, *file, directories);
-  }
-  return directories;
-}
 
 /// Returns whether `service` keeps a database in `volume` that a copy of its changing files would corrupt.
 /// `std.backup.files` copies the logs of Redis and Valkey consistently.
@@ -285,26 +281,21 @@ void check_prepared_directories(const Model& model, DiagnosticSink& sink) {
 /// Two writers that do not know about each other can corrupt a directory.
 void check_shared_directories(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;  // the volumes of the outer directories
-  for (const auto& mounts : model::mounts_by_host(model)) {
-    for (std::size_t i = 0; i < mounts.size(); ++i) {
-      for (std::size_t k = 0; k < i; ++k) {
-        const auto &one = mounts[k], &other = mounts[i];
-        // Preparing or restoring the data of another container is a purpose of jobs.
-        if (one.service != other.service &&
-            (model.jobs.contains(one.service) || model.jobs.contains(other.service))) {
-          continue;
-        }
-        if (!writes_overlap(one, other) || reported.contains(one.volume) || reported.contains(other.volume)) {
-          continue;
-        }
-        if (one.path.size() <= other.path.size()) reported.insert(one.volume);
-        if (other.path.size() <= one.path.size()) reported.insert(other.volume);
-        const bool in_source_order = host_path_span(model, one) < host_path_span(model, other) ||
-                                     (one.volume == other.volume && one.span < other.span);
-        report_overlap(model, in_source_order ? one : other, in_source_order ? other : one, sink);
-      }
-    }
-  }
+  const auto is_new = [&](const HostMount& one, const HostMount& other) {
+    return !reported.contains(one.volume) && !reported.contains(other.volume);
+  };
+  const auto report = [&](const HostMount& one, const HostMount& other, bool has_databases) {
+    if (one.path.size() <= other.path.size()) reported.insert(one.volume);
+    if (other.path.size() <= one.path.size()) reported.insert(other.volume);
+    report_overlap(model, one, other, has_databases, sink);
+  };
+  // Each directory is reported once, so the errors come first.
+  for_each_overlap(model, [&](const HostMount& one, const HostMount& other) {
+    if (is_new(one, other) && mixes_databases(model, one, other)) report(one, other, true);
+  });
+  for_each_overlap(model, [&](const HostMount& one, const HostMount& other) {
+    if (is_new(one, other)) report(one, other, false);
+  });
 }
 
 /// A mount replaces everything that the image has below its target.
@@ -356,13 +347,22 @@ void check_persistent_data(const Model& model, DiagnosticSink& sink) {
     std::erase_if(lost, [&](const auto& directory) {
       return directory.is_volume && workload.tmpfs().contains(directory.path);
     });
-    if (lost.empty()) continue;
+    auto vital = vital_directories(model, workload);
+    std::erase_if(vital, [&](const auto& directory) {
+      return mount_holding(model, workload, directory.path).has_value();
+    });
+    if (lost.empty() && vital.empty()) continue;
+    const auto declared = (lost.empty() ? vital : lost).front().span;
+    if (!vital.empty()) lost = vital;  // a volume for the others would not help
     std::vector<std::string> paths;
     for (const auto& directory : lost) paths.push_back(fmt::format("`{}`", printable(directory.path)));
     sink.report(catalog::lost_data, mounts.empty() ? workload->span : mounts.span(), workload->path,
                 enumerate(paths))
-        .with_note(lost.front().span, "the image declares its data directory here")
-        .with_hint(fmt::format("mount a volume: `mounts {{ \"{}\" = … }}`", lost.front().path));
+        .as_harm(!vital.empty())
+        .with_note(declared, "the image declares its data directory here")
+        .with_hint(fmt::format("mount a volume: `mounts {{ \"{}\" = … }}`", lost.front().path))
+        .with_hint(
+            vital.empty() ? "" : "if it already runs, save its data first, because the volume starts empty");
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/formats/dockerfile/arguments.h"
 #include "compiler/images/dockerfile_rules.h"
 #include "compiler/support/base/file_hash.h"
 #include "compiler/support/base/hash.h"
@@ -42,21 +43,58 @@ Result<std::vector<std::string>> context_records(const SourceContext& context, c
   return records;
 }
 
-}  // namespace
+bool copies_from_context(const dockerfile::BuildStage& stage, const std::string& path) {
+  return std::ranges::any_of(stage.steps, [&](const dockerfile::StageInstruction& step) {
+    const auto& instruction = *step.instruction;
+    return (instruction.keyword == "COPY" || instruction.keyword == "ADD") && instruction.sources.empty() &&
+           std::ranges::any_of(step.operands,
+                               [&](const auto& source) { return includes_file(source.text, path); });
+  });
+}
 
-bool is_copied(const dockerfile::Build& build, const std::string& path) {
-  for (const auto& stage : build.stages) {
-    for (const auto& step : stage.steps) {
-      const auto& instruction = *step.instruction;
-      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty()) {
-        continue;
-      }
-      for (const auto& source : step.operands) {
-        if (includes_file(source.text, path)) return true;
+/// Returns whether `step` copies the whole working directory of `stage`, as `COPY --from=build /app .` does.
+bool copies_working_directory(const dockerfile::StageInstruction& step, const dockerfile::BuildStage& stage) {
+  std::string directory;
+  for (const auto& earlier : stage.steps) {
+    if (earlier.instruction->keyword == "WORKDIR" && !earlier.operands.empty()) {
+      directory = dockerfile::path_in_context(earlier.operands.front().text);
+    }
+  }
+  const auto& words = step.instruction->words;
+  return step.instruction->keyword == "COPY" && words.size() > 1 &&
+         std::any_of(words.begin(), words.end() - 1,
+                     [&](const auto& word) { return dockerfile::path_in_context(word.text) == directory; });
+}
+
+/// Returns whether a file of the context ends up in the image, and not only in a stage that builds it.
+bool reaches_image(const dockerfile::Build& build, const std::string& path) {
+  for (const auto index : dockerfile::target_chain(build)) {
+    if (copies_from_context(build.stages[index], path)) return true;
+    for (const auto& step : build.stages[index].steps) {
+      for (const auto source : step.stages) {
+        const auto& stage = build.stages[source];
+        if (copies_from_context(stage, path) && copies_working_directory(step, stage)) return true;
       }
     }
   }
   return false;
+}
+
+/// Returns whether a path says that its keys protect nothing: they are for tests, or come with a dependency.
+bool is_fixture(std::string path) {
+  constexpr std::string_view words[] = {"test",        "tests",  "testing", "testdata", "fixtures",
+                                        "spec",        "e2e",    "example", "examples", "dev",
+                                        "development", "vendor", "modules"};
+  std::ranges::replace_if(path, [](char c) { return c == '.' || c == '_' || c == '-'; }, '/');
+  return std::ranges::any_of(split(to_lower(path), "/"),
+                             [&](const auto& part) { return std::ranges::count(words, part) > 0; });
+}
+
+}  // namespace
+
+bool is_copied(const dockerfile::Build& build, const std::string& path) {
+  return std::ranges::any_of(build.stages,
+                             [&](const auto& stage) { return copies_from_context(stage, path); });
 }
 
 void check_source_context(model::ImageView image, const SourceContext& context,
@@ -77,8 +115,9 @@ void check_source_context(model::ImageView image, const SourceContext& context,
     if (entry.secret_kind.empty() || !is_copied(build, entry.path)) continue;
     // Repositories commit default settings and test keys. A file that git ignores is a local secret.
     const bool is_local = std::erase(git_ignored, path) > 0;
+    const bool is_leak = entry.has_secret && !is_fixture(entry.path) && reaches_image(build, entry.path);
     (is_local ? sink.report(catalog::secret_file, span, path, entry.secret_kind, "the image")
-              : sink.report(catalog::secret_in_context, span, path, entry.secret_kind))
+              : sink.report(catalog::secret_in_context, span, path, entry.secret_kind).as_harm(is_leak))
         .with_note(image->span, "in this block")
         .with_hint(fmt::format("exclude the file in `{}`", ignore_file))
         .with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");

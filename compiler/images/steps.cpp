@@ -89,11 +89,13 @@ void report_secret_files(const model::Model& model, model::Typed<model::Files> v
   if (!named.git_ignored.empty() && sink.mark() == mark) {
     auto& diagnostic = sink.report(catalog::git_ignored_file, value.span(), named.git_ignored.front(),
                                    "copied into the generated directory")
+                           .as_harm()
                            .with_note(owner.span, "in this block");
     if (named.git_ignored.size() > 1) {
       diagnostic.with_label(fmt::format("contains {} ignored files", named.git_ignored.size()));
     }
-    diagnostic.with_hint("exclude the file in `.dockerignore`, or commit it if the image needs it");
+    diagnostic.with_hint("exclude the file in `.dockerignore`, or commit it if the image needs it")
+        .with_hint("if it is confidential, declare a `secret`, which is mounted at /run/secrets/NAME");
   }
   model::attach_owner(owner, mark, sink);
 }

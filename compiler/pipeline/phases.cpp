@@ -236,9 +236,15 @@ void conclude(Phase last, const Run& run) {
   check_default_environment(c, run.inputs.project, "generated", run.sink);
   drop_unselected(run.inputs.selected, run.sink);
   report_unknown_codes(c.sources, run.sink);
-  if (last <= Phase::graph || run.sink.has_errors()) return;
-  c.session->report_unused_names();
-  report_unused_ports(c, run.sink);
+  const auto is_mistake = [](const auto& found) { return is_error(found.code.severity) && !found.is_harm; };
+  if (last <= Phase::graph) return;
+  if (run.sink.has_errors() && std::ranges::any_of(run.sink.sorted(), is_mistake)) return;
+  c.session->report_unused_names([&](std::string_view written) {
+    return std::ranges::any_of(c.clusters, [&](const Cluster& cluster) {
+      return checks::is_harmful_literal(cluster.model, written);
+    });
+  });
+  if (!run.sink.has_errors()) report_unused_ports(c, run.sink);
   report_unused_suppressions(c.sources, run.sink);
   drop_outdated_builds(c);
   record_default_beside_debian_12(c);

@@ -207,7 +207,7 @@ Diagnostics merge_missing_pins(Diagnostics list, diagnostics::Severity severity)
 
 std::string cause_key(const Diagnostic& diagnostic, const SourceMap& sources) {
   const auto number = diagnostic.code.number;
-  Words parts{std::to_string(number)};
+  Words parts{std::to_string(number), diagnostic.is_harm ? "harm" : ""};  // a warning must not absorb it
   const auto add_location = [&](Span span) {
     parts.push_back(fmt::format("{}:{}:{}", sources[span.file].path, span.begin, span.end));
   };

@@ -39,12 +39,16 @@ PLATFORM = """
 machines ops {{ hosts = "ops[1..3]", address = "10.1.0.\\(host.number)", cpus = 16, memory = 64GiB }}
 volume data {{ host_path = "/srv/data" }}
 volume log {{ host_path = "/srv/log" }}
+volume workdir {{ host_path = "/srv/workdir" }}
 
 service zookeeper from std.zookeeper.server {{
   on = ops, memory = 2GiB, cpus = 1
   mounts {{ "/data" = data, "/data-log" = log }}
 }}
-service masters from std.mesos.master {{ on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper }}
+service masters from std.mesos.master {{
+  on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper
+  mounts {{ "/workdir" = workdir }}
+}}
 service marathon from std.marathon.server {{
   on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper, masters = masters
 }}

@@ -220,7 +220,7 @@ secret staff { file = "/etc/herd/secrets/staff" }
 proxy edge {
   on  = ops
   vip = "10.0.0.100"
-  route "wiki.example.com" { servers = ["10.0.9.1:80"], auth = staff }
+  route "wiki.example.com" { servers = ["10.0.9.1:80"], auth = staff, allow_from = ["10.0.0.0/8"] }
 }
 """)
         text = self.graph("--all")

@@ -1,5 +1,5 @@
 # Tests that what a released herdc has left still works. See README.md.
-foreach(subject copies ports projects records surface)
+foreach(subject copies ports projects records rollback surface)
   herdc_test(
     upgrade/${subject}
     NEEDS herdc

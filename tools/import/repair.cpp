@@ -95,6 +95,7 @@ class Round {
     if (diagnostic.code.number == catalog::git_ignored_file.code.number) {
       draft_.remarks[{Remark::Kind::kept, "exclude it if it has a secret"}].insert(diagnostic.message);
     }
+    if (diagnostic.is_harm) return;  // the user must decide, and dropping a mount would lose data
     if (!is_risk && !is_error(diagnostic.code.severity)) return;
     const auto region = locate(diagnostic);
     if (!region) return;

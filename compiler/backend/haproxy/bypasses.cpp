@@ -33,6 +33,13 @@ bool lifts_maintenance(model::RouteView route, model::RouteView wider) {
   return !own.enabled().is_true() || (!own.allow_from().empty() && admits_others(own.allow_from()));
 }
 
+/// Returns the access rule of `wider` that `route` does not mention, or "" if there is none. A route that
+/// sets another value has not overlooked it.
+std::string dropped_restriction(model::RouteView route, model::RouteView wider) {
+  if (wider.auth() && !route.auth()) return "auth";
+  return topology::is_restricted(wider.allow_from()) && !route.allow_from() ? "allow_from" : "";
+}
+
 /// Returns the field of `wider` that rejects a client whom `route` admits, or "" if there is none. The users
 /// in a secret are not known, so another secret may admit other users.
 std::string lifted_restriction(model::RouteView route, model::RouteView wider) {
@@ -94,8 +101,9 @@ class BypassCheck {
       }
     }
     for (const auto& route : proxy_.routes) {
-      if (!route.valid || check_wider_routes(route)) continue;
-      if (restriction_of(route).empty()) check_open(route);
+      // Each route is reported once, so the errors come first.
+      if (!route.valid || check_wider_routes(route, true)) continue;
+      if (!restriction_of(route).empty() || !check_open(route)) check_wider_routes(route, false);
     }
   }
 
@@ -130,41 +138,56 @@ class BypassCheck {
   }
 
   /// Reports the first restriction that would apply to requests of `route` if that did not exist. Returns
-  /// whether there is one.
-  bool check_wider_routes(const Route& route) {
+  /// whether there is one. With `as_error`, it considers only those whose loss is known to be harmful.
+  bool check_wider_routes(const Route& route, bool as_error) {
     return std::ranges::any_of(route.patterns, [&](const RoutePattern& pattern) {
-      return pattern.port != 0 ? check_service_port(route, pattern) : check_wider_routes(route, pattern);
+      return pattern.port != 0 ? check_service_port(route, pattern, as_error)
+                               : check_wider_routes(route, pattern, as_error);
     });
   }
 
-  bool check_wider_routes(const Route& route, const RoutePattern& pattern) {
+  bool check_wider_routes(const Route& route, const RoutePattern& pattern, bool as_error) {
     for (const auto& path : paths_within(pattern)) {
       const auto* wider = route_for(pattern.host, path, &route);
       if (wider == nullptr || route_for(pattern.host, path) != &route) continue;
-      const auto field = lifted_restriction(route.source, wider->source);
+      if (as_error && !serves_same_site(route, pattern, *wider)) continue;
+      const auto field = (as_error ? dropped_restriction : lifted_restriction)(route.source, wider->source);
       if (field.empty()) continue;
       const auto url = pattern.host + pattern.path + path.substr(pattern.path.size());
-      report_lifted(pattern, url, field, fmt::format("route `{}`", wider->label));
+      report_lifted(pattern, url, field, fmt::format("route `{}`", wider->label), as_error);
       return true;
     }
     return false;
   }
 
+  /// Returns whether `route` forwards a part of the site of `wider`. A redirect shows nothing, and a host
+  /// name below a wildcard that has a server of its own is another site.
+  bool serves_same_site(const Route& route, const RoutePattern& pattern, const Route& wider) const {
+    if (route.source.redirect()) return false;
+    const auto others = destinations_of(model_, wider);
+    return std::ranges::count(wider.patterns, pattern.host, &RoutePattern::host) > 0 ||
+           std::ranges::any_of(destinations_of(model_, route),
+                               [&](const auto& name) { return std::ranges::count(others, name) > 0; });
+  }
+
   /// A route for a port replaces the one that `service_ports` would add.
-  bool check_service_port(const Route& route, const RoutePattern& pattern) {
-    if (!topology::admits_others(route.source.allow_from(), service_ports_.allow_from()) ||
+  bool check_service_port(const Route& route, const RoutePattern& pattern, bool as_error) {
+    if ((as_error && route.source.allow_from()) ||
+        !topology::admits_others(route.source.allow_from(), service_ports_.allow_from()) ||
         !service_ports_.allow_from().is_set() || !is_service_port(model_, service_ports_, pattern.port)) {
       return false;
     }
-    report_lifted(pattern, pattern.text, "allow_from", "`service_ports`");
+    report_lifted(pattern, pattern.text, "allow_from", "`service_ports`", as_error);
     return true;
   }
 
   void report_lifted(const RoutePattern& pattern, const std::string& url, const std::string& field,
-                     const std::string& wider) {
+                     const std::string& wider, bool as_error) {
     sink_.report(catalog::route_bypassed, pattern.span, url, field, wider)
+        .as_harm(as_error)
         .with_hint(fmt::format("routes inherit nothing; repeat the `{}` in this route", field))
-        .with_hint("if it is meant to be more open, add `allow HERD6448 because \"…\"` to it");
+        .with_hint(as_error ? ""
+                            : "if it is meant to be more open, add `allow HERD6448 because \"…\"` to it");
   }
 
   void add_restricted(const Route& route) {
@@ -176,18 +199,19 @@ class BypassCheck {
     }
   }
 
-  /// Reports at most one bypass through `route`.
-  void check_open(const Route& route) {
+  /// Reports at most one bypass through `route`. Returns whether there is one.
+  bool check_open(const Route& route) {
     for (const auto& name : destinations_of(model_, route)) {
       if (const auto found = restricted_.find(name); found != restricted_.end()) {
         for (const auto& pattern : route.patterns) {
           if (pattern.port != 0 ? report_port(pattern, *found->second.first)
                                 : check_paths(route, pattern, found->second)) {
-            return;
+            return true;
           }
         }
       }
     }
+    return false;
   }
 
   bool report_port(const RoutePattern& pattern, const Route& restricted) {
@@ -213,6 +237,7 @@ class BypassCheck {
     return sink_
         .report(catalog::route_bypassed, pattern.span, url, restriction_of(restricted),
                 fmt::format("route `{}`", restricted.label))
+        .as_harm()
         .with_note(restricted.span, "this route has the same destination");
   }
 

@@ -160,10 +160,10 @@ Proxy build_proxy(const model::Model& model, const backend::Engines& engines, mo
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};
   }
   proxy.routes_span = declaration.route().span();
-  build_routes(model, engines, declaration, proxy, sink);
   const auto trusted = declaration.trusted_proxies();
   for (const auto cidr : trusted) proxy.trusted_proxies.push_back({*cidr, cidr.span()});
   if (trusted) proxy.trusted_proxies_span = trusted.span();
+  build_routes(model, engines, declaration, proxy, sink);
   check_trusted_proxies(declaration, proxy, sink);
   set_threads(declaration, proxy);
   set_buffer_size(model, proxy);

@@ -21,8 +21,8 @@ using Version = std::pair<std::int64_t, std::int64_t>;
 /// Returns the version in the field `id` of the cluster's `targets`, or the schema's default.
 Version target_version(const model::Model& model, schema::FieldId id);
 
-/// Adds the routes of `declaration` to `proxy`, whose `tls` must already be set, with the schedulers and
-/// agents that they need. Reports invalid settings.
+/// Adds the routes of `declaration` to `proxy`, whose `tls`, `listeners` and `trusted_proxies` must already
+/// be set, with the schedulers and agents that they need. Reports invalid settings.
 void build_routes(const model::Model& model, const backend::Engines& engines, model::ProxyView declaration,
                   Proxy& proxy, DiagnosticSink& sink);
 
@@ -33,8 +33,8 @@ void build_targets(RouteBuilder& builder);
 /// `route.valid`. The targets must be built.
 void check_options(const RouteBuilder& builder);
 
-/// Warns if a route takes requests out of the `auth` or `allow_from` of a wider route or of `service_ports`,
-/// or if a route without them reaches the same server and path as a route with them.
+/// Reports a route that takes requests out of the `auth` or `allow_from` of a wider route or of
+/// `service_ports`, and a route without them that reaches the same server and path as a route with them.
 void check_bypasses(const model::Model& model, const Proxy& proxy, model::ServicePortsView service_ports,
                     DiagnosticSink& sink);
 

@@ -107,14 +107,22 @@ void build_access(RouteBuilder& builder) {
   if (secret && route.http) route.users = SpannedString{builder.model[*secret].name, secret.span()};
 
   const auto requires_login = [&](auto port) { return topology::requires_login(builder.model, port); };
-  const bool relies_on_login = (!networks || topology::is_open_to_the_public(networks)) &&
-                               std::ranges::any_of(topology::ports_of(builder.source), requires_login);
+  const bool is_public = !networks || topology::is_open_to_the_public(networks);
+  const bool relies_on_login =
+      is_public && std::ranges::any_of(topology::ports_of(builder.source), requires_login);
   if ((route.users || relies_on_login) && (!route.https_redirect || route.has_port())) {
+    // A load balancer in front of the proxy may end TLS.
+    const bool is_behind_another =
+        !builder.proxy.trusted_proxies.empty() || !builder.proxy.listeners.proxy_protocol.empty();
     builder.sink.report(catalog::password_unencrypted, secret ? secret.span() : route.span, route.label)
+        .as_harm(is_public && !is_behind_another)
         .with_hint(route.has_port() ? "a port of a route has no TLS; use only host names"
                    : tls && builder.source.https_redirect().exists()
                        ? "remove `https_redirect = false`"
-                       : "configure `tls` with `redirect = true` in the proxy");
+                       : "configure `tls` with `redirect = true` in the proxy")
+        .with_hint(is_behind_another || route.has_port()
+                       ? ""
+                       : "if a load balancer ends TLS, list it in the proxy's `trusted_proxies`");
   }
 }
 

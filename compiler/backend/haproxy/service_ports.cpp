@@ -93,6 +93,30 @@ std::string_view replacement_for(std::string_view name) {
   return "use the fields of a `route`, or raw lines in its `haproxy`";
 }
 
+/// Returns whether `route` admits clients that the label `name`, without `HAPROXY_`, keeps out in
+/// marathon-lb.
+bool ignores_restriction(model::RouteView route, model::AppView app, std::string_view name) {
+  const auto parts = split(name, "_");
+  const auto index = parse_integer(parts.front());
+  const auto ports = app.ports().in_written_order();
+  if (!index || *index < 0 || *index >= std::ssize(ports)) return false;
+  const auto own = ports[static_cast<std::size_t>(*index)].second;
+  const auto is_own = [&](model::PortView port) {
+    return port->owner == own->owner && port->key == own->key;
+  };
+  if (std::ranges::none_of(topology::ports_of(route), is_own)) return false;
+  const auto option = name.substr(std::min(parts.front().size() + 1, name.size()));
+  if (option == "AUTH") return !route.auth();
+  return option == "BACKEND_NETWORK_ALLOWED_ACL" && !route.allow_from();
+}
+
+bool drops_restriction(const Model& model, model::AppView app, std::string_view name) {
+  return std::ranges::any_of(model::all<model::ProxyView>(model), [&](model::ProxyView proxy) {
+    return std::ranges::any_of(
+        proxy.route(), [&](const auto& route) { return ignores_restriction(route.second, app, name); });
+  });
+}
+
 }  // namespace
 
 void add_service_port_routes(Model& model, model::DeclId id, ProvenanceGraph* provenance) {
@@ -155,8 +179,10 @@ void check_marathon_lb_labels(const Model& model, DiagnosticSink& sink) {
   for (const auto app : model::all<model::AppView>(model)) {
     for (const auto& [name, value] : app.labels()) {
       if (name.starts_with(prefix)) {
+        const auto option = std::string_view(name).substr(prefix.size());
         sink.report(catalog::marathon_lb_label, value.key_span(), name, model[proxies.front()].name)
-            .with_hint(std::string(replacement_for(std::string_view(name).substr(prefix.size()))));
+            .as_harm(drops_restriction(model, app, option))
+            .with_hint(std::string(replacement_for(option)));
       }
     }
   }

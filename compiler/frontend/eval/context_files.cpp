@@ -13,6 +13,7 @@
 #include "compiler/frontend/load/paths.h"
 #include "compiler/model/secrets_file.h"
 #include "compiler/support/base/git_names.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::sema {
 namespace {
@@ -100,6 +101,26 @@ Result<std::string> inspect_file(const FileSystem& files, const std::string& pat
   return fmt::format("{}\n{}", dockerfile::secret_file_kind(path, *head).value_or(""), root_evidence);
 }
 
+/// Returns whether a line of an environment file assigns a secret that is not an obvious placeholder.
+bool assigns_secret(std::string_view line) {
+  constexpr std::string_view placeholders[] = {"changeme", "change_me", "change-me", "your_", "your-", "xxx"};
+  line = trim(line, " \t\r");
+  const auto equals = line.find('=');
+  if (line.starts_with('#') || equals == std::string_view::npos) return false;
+  const auto name = trim(line.substr(0, equals)), value = trim(line.substr(equals + 1), " \t\"'");
+  const auto is_placeholder = [lower = to_lower(value)](auto word) { return lower.find(word) != lower.npos; };
+  return dockerfile::find_secret(name.substr(name.rfind(' ') + 1), value, "") &&
+         std::ranges::none_of(placeholders, is_placeholder);
+}
+
+/// Returns "yes" if a file with a `secret_kind` has a key or a password, and "" otherwise.
+Result<std::string> find_secret_contents(const FileSystem& files, const std::string& path) {
+  const auto head = files.read_part(path, 0, head_bytes);
+  if (!head) return head;
+  const bool is_key = dockerfile::secret_file_kind("", *head).has_value();
+  return std::string(is_key || std::ranges::any_of(split(*head, "\n"), assigns_secret) ? "yes" : "");
+}
+
 /// Sets the members of the entry at `path` that depend on its contents.
 Status inspect_entry(const FileSystem& files, const std::string& path, model::ContextEntry& entry) {
   if (entry.kind == FileKind::directory) return success();
@@ -115,6 +136,10 @@ Status inspect_entry(const FileSystem& files, const std::string& path, model::Co
     entry.secret_kind = findings->substr(0, newline);
     entry.root_evidence = findings->substr(newline + 1);
   }
+  if (entry.secret_kind.empty()) return success();
+  const auto secret = files.summary(path, "secret", [&] { return find_secret_contents(files, path); });
+  if (!secret) return secret.failure();
+  entry.has_secret = !secret->empty();
   return success();
 }
 

@@ -173,9 +173,9 @@ Lowered Session::lower() {
   return result;
 }
 
-void Session::report_unused_names() {
+void Session::report_unused_names(const std::function<bool(std::string_view written)>& is_harmful) {
   sema::report_unused_names(*symbols_.project, references_, sink_);
-  report_literal_names(references_, sink_);
+  report_literal_names(references_, is_harmful, sink_);
 }
 
 std::vector<diagnostics::Diagnostic> Session::run(const TestBlock& test, const model::Model& model,

@@ -30,8 +30,8 @@ class Session {
   Lowered lower();
 
   /// Warns about unused names, and about names that appear in strings where a reference was probably
-  /// intended.
-  void report_unused_names();
+  /// intended. One of the latter is an error if its text `is_harmful`.
+  void report_unused_names(const std::function<bool(std::string_view written)>& is_harmful);
 
   Evaluator& evaluator() { return ev_; }
   const std::vector<TestBlock>& tests() const { return symbols_.project->tests; }

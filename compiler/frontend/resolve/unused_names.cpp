@@ -60,9 +60,13 @@ bool is_reported_as_unmounted(const NameEntry& entry, DiagnosticSink& sink) {
 
 }  // namespace
 
-void report_literal_names(const References& references, DiagnosticSink& sink) {
+void report_literal_names(const References& references,
+                          const std::function<bool(std::string_view written)>& is_harmful,
+                          DiagnosticSink& sink) {
   for (const auto& [text, written] : references.literals()) {
-    sink.report(catalog::literal_name, text, written).with_hint(foreign_interpolation(written));
+    sink.report(catalog::literal_name, text, written)
+        .as_harm(is_harmful(written))
+        .with_hint(foreign_interpolation(written));
   }
 }
 

@@ -14,6 +14,7 @@ from herdc import Case, main
 
 IMAGE = 'image app { dockerfile = "app/Dockerfile" }\n'
 STEPS = 'image app { base = debian, steps = [{ copy = "site", to = "/srv" }] }\n'
+COPIES_IGNORED = 'allow HERD6046 because "a test"\n'
 CONTEXT = "generated/demo/images/app"
 # Keeps a copy of the last build context. Images are looked up by ID only, and every ID exists.
 DOCKER = """#!/bin/bash
@@ -319,7 +320,7 @@ class Contexts(Case):
         self.assertNotIn("a", self.context())
 
     def test_git_metadata_is_not_copied_into_the_generated_directory(self):
-        self.cluster(more=STEPS)
+        self.cluster(more=STEPS + COPIES_IGNORED)
         self.write("site/.gitignore", "*.conf\n")
         self.write("site/.gitattributes", "* eol=crlf\n")
         self.write("site/logs/.gitignore", "*\n!.gitignore\n")
@@ -399,7 +400,7 @@ class Contexts(Case):
             self.assertNotIn(CANARY, str(result))
 
     def test_copy_steps_follow_the_same_rules(self):
-        self.cluster(more=STEPS)
+        self.cluster(more=STEPS + COPIES_IGNORED)
         self.write("site/index.html", "x")
         self.write("site/.gitignore", "*\n")
         self.write("site/tls.key", KEY)

@@ -244,8 +244,8 @@ class PlainHook(Repository):
         self.assert_refused("etc/a.conf")
         self.assert_passes("--all")
 
-    def assert_input_comes_from_the_working_tree(self):
-        self.cluster(more=CONFIGURED + DATABASE)
+    def assert_input_comes_from_the_working_tree(self, more=""):
+        self.cluster(more=CONFIGURED + DATABASE + more)
         self.commit_build()
         os.utime(self.directory / "etc/a.conf", (1, 1))
         self.assert_passes()
@@ -256,7 +256,7 @@ class PlainHook(Repository):
     def test_an_ignored_input(self):
         self.write("etc/a.conf", "plain\n")
         self.write(".gitignore", "/etc/\n")
-        self.assert_input_comes_from_the_working_tree()
+        self.assert_input_comes_from_the_working_tree('allow HERD6046 because "a test"\n')
 
     def test_a_filtered_input(self):
         self.write("etc/a.conf", "plain\n")

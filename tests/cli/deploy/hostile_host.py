@@ -107,7 +107,7 @@ class ForgedHistory(Hostile):
 
 class PrivateFiles(Hostile):
     more = 'service app { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"]\n' \
-           '  config { mounts { "/etc/app" = "conf" } } }\n'
+           '  config { mounts { "/etc/app" = "conf" } }, allow HERD6046 because "a test" }\n'
 
     def deploy_password(self, password):
         self.write("conf/by-project.ini", f"first {password}\n")

@@ -8,6 +8,7 @@ volume data { host_path = "/srv/data" }
 volume log { host_path = "/srv/log" }
 service zk from std.zookeeper.server { on = ops, memory = 1GiB, cpus = 1, mounts { "/data" = data, "/data-log" = log } }
 service master from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zookeeper = zk }
+allow HERD4142 because "a test"
 component KIND pool { masters = master }
 KIND cows from pool { hosts = "cow[1..2]", address = cidr_host("10.0.1.0/24", host.number) }
 component group watcher { param watched : KIND }

@@ -61,6 +61,7 @@ class AppAddresses(Case):
 
     def test_a_route_that_is_not_only_for_the_port_does_not_take_its_clients(self):
         others = MARATHON + 'app green from small { ports { http = 80 } }\nsecret users { from_env = "USERS" }\n'
+        others += 'allow HERD6411 because "a test"\nallow HERD6448 because "a test"\n'
         for fields in ("targets = [{ to = api.ports.%s }, { to = green.ports.http }]",
                        'to = api.ports.%s, mode = "http", auth = users'):
             proxy = ONE_HOST.replace("{}", f'{{}}, route ":9000" {{ {fields} }}')

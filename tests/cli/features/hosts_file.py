@@ -84,6 +84,7 @@ class Agents(Hosts):
 machines ops { hosts = "ops1", address = "10.0.0.1" }
 service zookeeper from std.zookeeper.server { on = ops, memory = 1GiB, cpus = 1 }
 service master from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper }
+allow HERD4142 because "a test"
 service marathon from std.marathon.server { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper, masters = master }
 slaves cows { hosts = "cow[1..3]", address = "10.0.1.\\(host.number)", cpus = 8, memory = 8GiB, masters = master }
 app web { cmd = "sleep 1d", cpus = 1, memory = 64MiB, ports { http = {} }, health { protocol = "TCP" } }

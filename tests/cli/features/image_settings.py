@@ -38,7 +38,7 @@ class Settings(Plan):
         self.write("Dockerfile", "FROM pg\n")
         self.edit(("image = pg", "image = own"), ("/var/lib/postgresql/data", "/other"),
                   ("volume data", 'image own { dockerfile = "Dockerfile" }\nvolume data'))
-        self.assertIn("warning[HERD4142]", self.herdc("check").err)
+        self.assertIn("error[HERD4142]", self.herdc("check").err)
 
     def test_the_user_owns_a_new_directory(self):
         self.assertIn("directory /srv/db 472:0 0750", (self.directory / "generated/demo/core/db.sh").read_text())

@@ -15,6 +15,8 @@ service registry from std.registry.server {{ on = "ops1", {SIZE} }}
 service db from std.postgres.server {{ on = "ops1", {SIZE}, password = token }}
 image own {{ base = std.postgres.image }}
 service maps {{ image = own, on = "ops2", {SIZE} }}
+allow HERD4142 because "a test"
+allow HERD4158 because "a test"
 """
 CHRONOS = f"""\
 secret token {{ from_env = "TOKEN" }}

@@ -74,6 +74,7 @@ cluster demo { domain = "example.com" }
 machines ops { hosts = "ops[1..2]", address = "10.0.0.\\(host.number)", ssh { user = "admin" } }
 secret token { command = ["bash", "-c", "./get-token.sh production"] }
 service web from std.zookeeper.server { on = "ops1", memory = 1GiB, cpus = 1, secrets = [token] }
+allow HERD4142 because "a test"
 """
 
     def changes(self, *words):

@@ -225,8 +225,8 @@ class Quorum(Plan):
     def assert_lost(self, before, after, said, help):
         """Checks that the plan reports the error and no step that would have to be undone."""
         self.edit(("ops[1..3]", "ops[1..6]"), ("on        = ops", f"on        = {before}"),
-                  ("zookeeper = zookeeper\n}", 'zookeeper = zookeeper\n  mounts { "/workdir" = work }\n}\n'
-                                               'volume work { host_path = "/srv/work" }'))
+                  ('allow HERD4142 because "a test"\n}',
+                   'mounts { "/workdir" = work }\n}\nvolume work { host_path = "/srv/work" }'))
         self.commit()
         self.edit((f"on        = {before}", f"on        = {after}"))
         result = self.herdc("plan")

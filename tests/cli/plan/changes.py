@@ -22,6 +22,7 @@ service master from std.mesos.master {
   memory    = 1GiB
   cpus      = 1
   zookeeper = zookeeper
+  allow HERD4142 because "a test"
 }
 """
 

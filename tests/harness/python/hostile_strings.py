@@ -49,6 +49,7 @@ service web {{
   env {{{env}}}
   labels {{{labels}}}
   args = [{args}]
+  allow HERD4142 because "ZooKeeper does not start"
 }}
 """
 TMPFS = "/t m'p,$(touch /tmp/pwned)\";=x"

@@ -30,7 +30,8 @@ slaves cattle {
   flags { work_dir = "/disk/ssd/mesos", executor_registration_timeout = 5min }
 }
 app batch from std.chronos.app { instances = 1, cpus = 0.25, memory = 512MiB, network = "host", \
-  zookeeper = zookeeper, masters = mesos-master, allow HERD4110 because "a test" }
+  zookeeper = zookeeper, masters = mesos-master, allow HERD4110 because "a test", \
+  allow HERD4158 because "a test" }
 END
   sed -n '/^volume zookeeper-data /,/^slaves /p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"

@@ -209,6 +209,7 @@ EvalResult evaluate_binary(Evaluator& ev, Operator op, const Value& left, const 
       if (report_secret_operand(ev, op, left, right, span, frame)) return std::nullopt;
       if (is_never_equal(left, right)) {
         ev.report(frame, catalog::never_equal, span, scalar_category(left), scalar_category(right))
+            .as_harm(string_form(ev, left) == string_form(ev, right))  // otherwise the result is as intended
             .with_hint("strings are quoted, but numbers, `true` and `false` are not");
       }
       return Value{values_equal(ev, left, right) == (op == Operator::equal), span};

@@ -12,5 +12,5 @@ def test_narrower(start_proxy, work):
     start_proxy("narrower")
     statuses = {host + path: get(host, path + "/x", port=80).status for host, path in RESTRICTED}
     assert set(statuses.values()) == {200, 403}
-    warned = re.findall(r"HERD6448\]:\s+requests\s+to\s+`([^`:]+)`", (Path(work) / "build.out").read_text())
-    assert set(warned) == {url for url, status in statuses.items() if status == 200}
+    reported = re.findall(r"HERD6448\]:\s+requests\s+to\s+`([^`:]+)`", (Path(work) / "check.out").read_text())
+    assert set(reported) == {url for url, status in statuses.items() if status == 200}
