@@ -165,7 +165,8 @@ class Hints(Case):
         self.assertEqual([found["message"] for found in self.findings(code)], [])
 
     def test_the_address_of_a_service_in_an_app(self):
-        self.follow("service db from small-service {}\napp it from small-app { env { DB = db.ports.http.endpoint } }",
+        self.follow("slaves cows from pool {}\nservice db from small-service {}\n"
+                    "app it from small-app { env { DB = db.ports.http.endpoint } }",
                     "db.ports.http.endpoint", "`(.*?)`", code="HERD4153")
 
     def test_a_keyword_in_place_of_a_field(self):

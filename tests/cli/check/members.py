@@ -14,7 +14,8 @@ service masters {
 }
 service marathon { image = debian, on = ops, cpus = 1, memory = 1GiB, provides = "marathon", ports { http = 8080 } }
 slaves cattle { hosts = "cow1", address = "10.0.1.1", masters = masters }
-kubernetes kube { context = "test", namespace = "shop", node_ports { first = 30000, last = 30100 } }
+kubernetes kube { context = "test", namespace = "shop", nodes = ["10.0.2.1"]
+  node_ports { first = 30000, last = 30100 } }
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
 image own { base = debian, steps = [{ run = "true" }] }
 secret token { from_env = "TOKEN" }
