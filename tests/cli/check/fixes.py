@@ -23,6 +23,7 @@ SECOND_ERRORS = {
     "HERD1070_bad_use.herd": "the file does not exist",
     "HERD3019_unused_machines.herd": "the most similar host is already in the list",
     "HERD4001_through_a_volume.herd": "there are two cycles",
+    "HERD4115_every_path.herd": "another open route leads to the same server",
     "HERD6006_beside_other_errors.herd": "the first error hides the second",
     "HERD6102_unknown_fields.herd": "`privileged` needs a suppression",
     "capital_everywhere.txt": "the reference has the same error, and its own fix",

@@ -473,6 +473,7 @@ class Images(Plan):
         self.write("web/new.conf", "")
         self.assertNotIn("git ignores", self.herdc("plan").err)
         self.write("web/debug.log", "")
+        self.edit(("image web {", 'image web { allow HERD6046 because "a test",'))
         self.assertIn("note: git ignores web/debug.log, so other checkouts will build differently\n",
                       self.herdc("plan").err)
 
@@ -519,11 +520,11 @@ service web from usual {
     def test_one_that_is_made_from_another(self):
         self.edit(("from small", "from large"))
         plan = self.herdc("plan", "--verbose").out
-        self.assertEqual(plan.count("because usual now derives from large, cluster.herd:20"), 2)
+        self.assertEqual(plan.count("because usual now derives from large, cluster.herd:21"), 2)
 
     def test_another_name_is_no_reason(self):
         self.edit(("small", "little"), ("small", "little"), ("from usual {", "from usual {\n  env = {}"))
-        self.assertIn("because web.env changed, cluster.herd:22", self.herdc("plan").out)
+        self.assertIn("because web.env changed, cluster.herd:23", self.herdc("plan").out)
 
 
 if __name__ == "__main__":
