@@ -37,6 +37,7 @@ void check_arguments_of(const model::Model& model, model::AppView app, Diagnosti
     const bool is_password = holds_password(model, variable, value);
     if (variable == "CHRONOS_JAVA_OPTIONS" && is_password) {
       sink.report(catalog::secret_in_arguments, value.span(), app->path)
+          .as_harm()
           .with_hint("these options become arguments of Java; pass the password in `settings`");
     }
     if (!becomes_flag(variable, value)) continue;
@@ -46,6 +47,7 @@ void check_arguments_of(const model::Model& model, model::AppView app, Diagnosti
   if (passwords.empty()) return;
   for (const auto& [variable, value] : unfit) {
     sink.report(catalog::secret_in_arguments, value.span(), app->path)
+        .as_harm()
         .with_note(passwords.front().second.span(), "this password would be an argument")
         .with_hint(fmt::format("remove `{}`, or give it a value without white space; Chronos can then read "
                                "its settings from a file",

@@ -26,6 +26,7 @@ service marathon from std.marathon.server {{ on = ops, {SIZE}, zookeeper = zooke
 slaves cattle {{ hosts = "cow1", address = "10.0.1.1", masters = master }}
 app chronos from std.chronos.app {{ FIELDS {SIZE}, zookeeper = zookeeper, masters = master, api_login = login }}
 secret login {{ from_env = "LOGIN" }}
+allow HERD4142 because "the test keeps no data"
 """
 
 
@@ -85,6 +86,19 @@ class Settings(Case):
                 self.assertEqual((result.code, result.err.count("error[HERD3043]")), (errors, errors), result)
         allowed = 'env { CHRONOS_JAVA_OPTIONS = token }, allow HERD3043 because "a test",'
         self.assert_code(self.check_chronos(allowed), 0)
+
+    def test_an_earlier_source_with_an_exposed_password_still_compiles(self):
+        """The baseline of a plan is compiled like the source of a rollback."""
+        for fields in 'settings { mail_password = token, mail_from = "The Cron" },', \
+                      "env { CHRONOS_JAVA_OPTIONS = token },":
+            with self.subTest(fields):
+                self.assertIn("error[HERD3043]", self.check_chronos(fields).err)
+                for name in "cluster.herd", "herd.lock":
+                    self.write("earlier/" + name, (self.directory / name).read_text())
+                self.check_chronos("")
+                result = self.herdc("plan", "--from", "earlier")
+                self.assert_code(result, 0)
+                self.assertIn("-> none", result.out)
 
     def check_chronos(self, fields):
         self.lock_stack()
