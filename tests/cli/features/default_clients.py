@@ -23,6 +23,12 @@ slaves workers { hosts = "worker1", address = "10.0.1.1", masters = nomad }
 app api { image = std.debian.image, memory = 64MiB, cpus = 1, ports { http = { listen = 80, service = 10000 } } }
 proxy edge { on = ops, service_ports {} }
 """
+MESOS = """
+allow HERD4142 because "the test keeps no data"
+service zookeeper from std.zookeeper.server { on = ops, memory = 1GiB, cpus = 1 }
+service master from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper }
+slaves workers { hosts = "worker1", address = "10.0.1.1", masters = master, flags { resources = RESOURCES } }
+"""
 OPEN = 'allow_from = "0.0.0.0/0"'
 COMMENT = " # open to everyone, as before herdc 1.1"
 
@@ -88,6 +94,31 @@ class NewProject(Project):
         self.build()
         self.assertEqual(self.task_settings(), ["task_clients=(10.8.0.0/24 cluster)",
                                                 "task_ports='443 20000:22221 22223:24999 25001:30000'"])
+
+    def test_the_ports_of_tasks_include_those_that_raw_fields_reserve(self):
+        networks = 'Networks = [{{ ReservedPorts = [{{ Label = "raw", Value = {} }}] }}]'
+        size = "image = std.debian.image, memory = 64MiB, cpus = 1"
+        self.source(NOMAD + f"""app raw {{ {size}, nomad {{ group {{ {networks.format(81)} }} }} }}
+        job once {{ {size}, on = nomad, args = ["true"], nomad {{ group {{ {networks.format(90)} }} }} }}""")
+        self.build()
+        self.assertEqual(self.task_settings()[1:], ["task_ports='81 90 20000:32000'"])
+
+    def test_each_spelling_of_the_ports_that_mesos_offers(self):
+        self.lock_stack()
+        message = {"name": "ports", "type": "RANGES", "ranges": {"range": [{"begin": 100, "end": 200}]}}
+        for resources in (
+            '"ports:[100-200]"',
+            "{ ports = [100, 200] }",
+            '{ ports = ["100-150", "151-200"] }',
+            '{ ports = "[100-150]", "ports(web)" = [[151, 160], [161, 200]] }',
+            "{ ports = [100 * host.number, 200] }",
+            '[{ name = "ports", type = "RANGES", ranges = { range = [{ begin = 100, end = 200 }] } }]',
+            json.dumps(json.dumps([message])),
+        ):
+            with self.subTest(resources):
+                self.source(MESOS.replace("RESOURCES", resources))
+                self.build()
+                self.assertEqual(self.task_settings()[1:], ["task_ports=100:200"])
 
 
 class EarlierProject(Project):

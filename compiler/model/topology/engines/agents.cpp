@@ -7,6 +7,7 @@
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
@@ -41,25 +42,97 @@ void read_attributes(AnyView flag, Agent& agent) {
   }
 }
 
-/// Returns the amounts that a `resources` flag gives to the resource `name`, one per role. An amount that is
-/// not a scalar is "". Returns std::nullopt if the flag is a file name or JSON, which are not interpreted.
-std::optional<std::vector<std::string>> resource_amounts(AnyView flag, std::string_view name) {
-  std::vector<std::string> amounts;
+/// Returns the entries of a `resources` flag that give amounts to the resource `name`, one per role. Returns
+/// std::nullopt if the flag is a file name, a list or JSON.
+std::optional<std::vector<model::Value>> resource_amounts(AnyView flag, std::string_view name) {
+  std::vector<model::Value> amounts;
   for (const auto& [key, value] : flag.as_map()) {
-    if (resource_name(key) == name) amounts.push_back(value.text().value_or(""));
+    if (resource_name(key) == name && value) amounts.push_back(*value);
   }
   if (!flag || flag.as_map()) return amounts;
   const auto text = flag.as_string();
   if (!text || text->starts_with('/') || text->starts_with("file:")) return std::nullopt;
   if (trim(*text).starts_with('[') && text->find(name) != std::string::npos) return std::nullopt;
   for (const auto& entry : split_resources(*text)) {
-    if (entry.value && trim(resource_name(entry.name)) == name) amounts.push_back(*entry.value);
+    if (entry.value && trim(resource_name(entry.name)) == name) {
+      amounts.emplace_back(*entry.value, flag.span());
+    }
   }
   return amounts;
 }
 
-std::optional<Ranges> offered_ports(AnyView resources) {
-  const auto amounts = resource_amounts(resources, "ports");
+/// The ports of each role, in Mesos syntax such as "[1-5,7-9]".
+using PortAmounts = std::vector<std::string>;
+
+std::string text_on(AnyView value, model::HostId host) {
+  return value.at(host).text().value_or("");
+}
+
+/// Formats an amount that is a string, a pair such as `[1, 5]`, or a list of pairs or of strings such as
+/// "1-5".
+std::string port_amount(AnyView amount, model::HostId host) {
+  const auto range = [&](AnyView item) {
+    const auto pair = item.at(host).as_list();
+    return pair ? text_on(pair[0], host) + "-" + text_on(pair[1], host) : text_on(item, host);
+  };
+  const auto list = amount.at(host).as_list();
+  if (!list) return text_on(amount, host);
+  if (list[0].at(host).as<std::int64_t>()) return "[" + range(amount) + "]";
+  std::vector<std::string> ranges;
+  for (const auto item : list) ranges.push_back(range(item));
+  return "[" + join(ranges, ",") + "]";
+}
+
+/// Reads a list of `Resource` messages. Source: Mesos 1.11, `include/mesos/mesos.proto`.
+PortAmounts ports_in_list(model::ListView<AnyView> resources, model::HostId host) {
+  const auto member = [&](AnyView map, std::string_view key) { return map.at(host).as_map()[key].at(host); };
+  PortAmounts amounts;
+  for (const auto resource : resources) {
+    if (member(resource, "name").text() != "ports") continue;
+    std::vector<std::string> ranges;
+    for (const auto range : member(member(resource, "ranges"), "range").as_list()) {
+      ranges.push_back(text_on(member(range, "begin"), host) + "-" + text_on(member(range, "end"), host));
+    }
+    amounts.push_back("[" + join(ranges, ",") + "]");
+  }
+  return amounts;
+}
+
+/// Does the same for a string of JSON. Returns std::nullopt for any other string.
+std::optional<PortAmounts> ports_in_json(std::string_view text) {
+  const auto resources = json::parse(text);
+  if (!resources || resources->array() == nullptr) return std::nullopt;
+  const auto number = [](const json::Value& range, const std::string& key) {
+    const auto* end = range.member(key);
+    return end != nullptr && end->integer() != nullptr ? std::to_string(*end->integer()) : range.text_at(key);
+  };
+  PortAmounts amounts;
+  for (const auto& resource : *resources->array()) {
+    const auto* value = resource.member("ranges");
+    if (resource.text_at("name") != "ports" || value == nullptr) continue;
+    std::vector<std::string> ranges;
+    for (const auto& range : value->items_at("range")) {
+      ranges.push_back(number(range, "begin") + "-" + number(range, "end"));
+    }
+    amounts.push_back("[" + join(ranges, ",") + "]");
+  }
+  return amounts;
+}
+
+/// Returns std::nullopt if `resources` is a file name.
+std::optional<PortAmounts> port_amounts(AnyView resources, model::HostId host) {
+  if (const auto list = resources.as_list()) return ports_in_list(list, host);
+  const auto values = resource_amounts(resources, "ports");
+  if (!values) return ports_in_json(resources.text().value_or(""));
+  PortAmounts amounts;
+  for (const auto& value : *values) {
+    if (const auto amount = AnyView(&value).at(host)) amounts.push_back(port_amount(amount, host));
+  }
+  return amounts;
+}
+
+std::optional<Ranges> offered_ports(AnyView resources, model::HostId host) {
+  const auto amounts = port_amounts(resources, host);
   if (!amounts) return std::nullopt;
   if (amounts->empty()) return Ranges{{{31000, 32000}}, ""};  // DEFAULT_PORTS in src/slave/constants.hpp
   Ranges ports;
@@ -147,7 +220,7 @@ std::vector<Agent> agents_of(const model::Model& model) {
   std::vector<Agent> agents;
   for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
     for (const auto host : model.hosts_of(pool)) {
-      Agent agent{host, pool, {}, offered_ports(AnyView(agent_flag(model[pool], "resources", host)))};
+      Agent agent{host, pool, {}, offered_ports(AnyView(agent_flag(model[pool], "resources", host)), host)};
       read_attributes(AnyView(agent_flag(model[pool], "attributes", host)), agent);
       agents.push_back(std::move(agent));
     }

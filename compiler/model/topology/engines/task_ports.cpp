@@ -40,7 +40,7 @@ PortRange nomad_dynamic_ports(model::SlavesView pool) {
           client["max_dynamic_port"].as<std::int64_t>().value_or(32000)};
 }
 
-/// If herdc cannot read the `resources` of an agent, it assumes that they keep the default of Mesos.
+/// If the `resources` of an agent are in a file, herdc assumes that they keep the default of Mesos.
 std::map<model::HostId, PortRanges> mesos_ports(const model::Model& model) {
   std::map<model::HostId, PortRanges> ports;
   for (const auto& agent : agents_of(model)) {
@@ -63,6 +63,32 @@ PortRanges fixed_task_ports(const model::Model& model, model::SlavesView pool, b
   return ports;
 }
 
+/// Adds the `ReservedPorts` in `raw`. A group, its tasks and further groups can each have `Networks`.
+void add_reserved_ports(model::AnyView raw, PortRanges& ports) {
+  for (const auto port : raw.as_map()["ReservedPorts"].as_list()) {
+    const auto number = port.as_map()["Value"].as<std::int64_t>().value_or(0);
+    if (number > 0) ports.emplace_back(number, number);
+  }
+  for (const auto& [key, member] : raw.as_map()) add_reserved_ports(member, ports);
+  for (const auto item : raw.as_list()) add_reserved_ports(item, ports);
+}
+
+/// Returns the ports that the `nomad` blocks of the pool's apps and jobs reserve. Mesos needs no counterpart,
+/// because it gives a task only ports that the agent offers.
+PortRanges raw_nomad_ports(const model::Model& model, model::SlavesView pool) {
+  PortRanges ports;
+  const auto add = [&](auto workload) {
+    if (std::ranges::count(model::schedulers_of(*workload), *pool.masters()) == 0) return;
+    const auto raw = workload.nomad();
+    for (const auto part : {raw.job(), raw.group(), raw.task()}) {
+      add_reserved_ports(model::AnyView(part.raw()), ports);
+    }
+  };
+  std::ranges::for_each(model::all<model::AppView>(model), add);
+  std::ranges::for_each(model::all<model::JobView>(model), add);
+  return ports;
+}
+
 std::map<model::HostId, PortRanges> ports_of_services(const model::Model& model, model::DeclId pool) {
   std::map<model::HostId, PortRanges> ports;
   for (const auto service : model::all<model::ServiceView>(model)) {
@@ -82,7 +108,8 @@ std::map<model::HostId, PortRanges> ports_of_services(const model::Model& model,
 std::vector<Ranges> task_ports(const model::Model& model, model::SlavesView pool) {
   const auto id = model.id_of(*pool);
   const bool is_mesos = model::runs_on(model, *pool, "marathon");
-  const auto fixed = fixed_task_ports(model, pool, is_mesos);
+  auto fixed = fixed_task_ports(model, pool, is_mesos);
+  if (!is_mesos) std::ranges::copy(raw_nomad_ports(model, pool), std::back_inserter(fixed));
   auto offered = mesos_ports(model);
   auto taken = ports_of_services(model, id);
   std::vector<Ranges> result;
