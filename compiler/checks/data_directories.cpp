@@ -7,6 +7,7 @@
 #include "compiler/model/build_options.h"
 #include "compiler/model/official_images.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::checks {
@@ -35,16 +36,26 @@ void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file
   }
 }
 
-/// Returns whether an official image runs its server. Backups and migrations use the same images as clients.
+/// Returns the words of the command of `workload`.
+std::vector<std::string> command_words(Workload workload) {
+  std::vector<std::string> words;
+  for (const auto& string : process_strings(workload)) {
+    if (string.name != "entrypoint" && string.name != "cmd" && string.name != "args") continue;
+    std::ranges::move(split(string.text, " "), std::back_inserter(words));
+  }
+  return words;
+}
+
+/// Returns whether an official image runs its server. Backups and migrations use the same images as clients,
+/// and Redis Sentinel is the server's program without its data.
 bool runs_database_server(Workload workload) {
   constexpr auto servers = std::to_array<std::string_view>(
       {"postgres", "mysqld", "mariadbd", "mongod", "redis-server", "valkey-server"});
-  for (const auto& string : process_strings(workload)) {
-    if (string.name != "entrypoint" && string.name != "cmd" && string.name != "args") continue;
-    for (const auto& word : split(string.text, " ")) {
-      if (word == "exec" || word.ends_with("docker-entrypoint.sh")) continue;
-      return word.starts_with('-') || contains(servers, base_name(word));
-    }
+  const auto words = command_words(workload);
+  if (contains(words, "--sentinel")) return false;
+  for (const auto& word : words) {
+    if (word == "exec" || word.ends_with("docker-entrypoint.sh")) continue;
+    return word.starts_with('-') || contains(servers, base_name(word));
   }
   return true;
 }
@@ -61,15 +72,24 @@ bool runs_other_program(Workload workload) {
 /// Returns whether an option, a configuration file or a Dockerfile may put a database somewhere else.
 bool may_move_database(const Model& model, Workload workload) {
   constexpr auto options = std::to_array<std::string_view>(
-      {"data_directory", "env pgdata", "datadir", "dbpath", "--dir", "\ndir "});
+      {"data_directory", "env pgdata", "datadir", "dbpath", "configsvr", "--dir", "\ndir "});
   const auto settings = settings_text(model, workload);
-  return std::ranges::any_of(options,
+  const auto is_postgres_option = [](const std::string& word) {
+    return word == "-D" || word.starts_with("-D/");
+  };
+  return std::ranges::any_of(command_words(workload), is_postgres_option) ||
+         std::ranges::any_of(options,
                              [&](auto option) { return settings.find(option) != std::string::npos; });
 }
 
-/// Returns whether Redis or Valkey is meant to keep its data: it has a log, or a volume that is not for
-/// settings, logs or sockets.
+/// Returns whether Redis or Valkey is meant to keep its data: it has a log, or it has snapshots and a
+/// volume that is not for settings, logs or sockets.
 bool is_persistent_cache(const Model& model, Workload workload) {
+  // An empty argument leaves two spaces, or one at the end of the line.
+  static const Regex no_snapshots(R"((?s).*(--save [ \n]|(--|\n)save (""|'')).*)");
+  const auto settings = settings_text(model, workload) + "\n";
+  if (settings.find("appendonly yes") != std::string::npos) return true;
+  if (no_snapshots.matches(settings)) return false;
   constexpr auto other_purposes = std::to_array<std::string_view>(
       {"etc", "conf", "config", "certs", "tls", "log", "logs", "run", "tmp", "backup", "backups"});
   for (const auto& [target, mount] : workload.mounts()) {
@@ -79,7 +99,7 @@ bool is_persistent_cache(const Model& model, Workload workload) {
       return true;
     }
   }
-  return settings_text(model, workload).find("appendonly yes") != std::string::npos;
+  return false;
 }
 
 /// Returns the directory of an official database, given the `declared` ones of its image.

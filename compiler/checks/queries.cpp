@@ -75,7 +75,10 @@ std::string settings_text(const Model& model, Workload workload) {
   for (const auto image : image_chain(model, workload.image())) {
     if (const auto* file = dockerfile_of(model, image)) text += "\n" + file->bytes;
   }
-  return to_lower(text);
+  auto lines = split(to_lower(text), "\n");
+  // A stock configuration file lists every option in a comment.
+  std::erase_if(lines, [](const std::string& line) { return trim(line, " \t").starts_with('#'); });
+  return join(lines, "\n");
 }
 
 AnyView env_var(Workload workload, std::string_view name) {

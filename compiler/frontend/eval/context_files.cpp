@@ -102,14 +102,20 @@ Result<std::string> inspect_file(const FileSystem& files, const std::string& pat
 }
 
 /// Returns whether a line of an environment file assigns a secret that is not an obvious placeholder.
+/// Front-end frameworks send the variables with certain prefixes to every browser, so those are public.
 bool assigns_secret(std::string_view line) {
   constexpr std::string_view placeholders[] = {"changeme", "change_me", "change-me", "your_", "your-", "xxx"};
-  line = trim(line, " \t\r");
+  constexpr std::string_view public_prefixes[] = {"EXPO_PUBLIC_", "GATSBY_", "NEXT_PUBLIC_",
+                                                  "NUXT_PUBLIC_", "PUBLIC_", "REACT_APP_",
+                                                  "VITE_",        "VUE_APP_"};
+  line = trim(line.substr(0, line.find(" #")), " \t\r");
   const auto equals = line.find('=');
   if (line.starts_with('#') || equals == std::string_view::npos) return false;
-  const auto name = trim(line.substr(0, equals)), value = trim(line.substr(equals + 1), " \t\"'");
+  const auto words = trim(line.substr(0, equals)), value = trim(line.substr(equals + 1), " \t\"'");
+  const auto name = words.substr(words.rfind(' ') + 1);  // after `export`
+  const auto is_public = [&](auto prefix) { return name.starts_with(prefix); };
   const auto is_placeholder = [lower = to_lower(value)](auto word) { return lower.find(word) != lower.npos; };
-  return dockerfile::find_secret(name.substr(name.rfind(' ') + 1), value, "") &&
+  return dockerfile::find_secret(name, value, "") && std::ranges::none_of(public_prefixes, is_public) &&
          std::ranges::none_of(placeholders, is_placeholder);
 }
 

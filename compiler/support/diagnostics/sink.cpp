@@ -30,13 +30,19 @@ std::string message_key(const Diagnostic& diagnostic) {
   return text;
 }
 
-/// Sorts by span, code and message, and removes duplicates. A warning never stands in for an error.
+/// Sorts by span, code and message, and removes duplicates. Of an error and an equal warning, the error
+/// stays.
 void sort_unique(std::vector<Diagnostic>& list) {
   const auto key = [](const Diagnostic& d) { return std::tie(d.span, d.code.number, d.message); };
   std::stable_sort(list.begin(), list.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
-  std::set<std::tuple<Span, int, Severity, std::string>> known;
+  const auto identity = [](const Diagnostic& d) { return std::tuple(d.span, d.code.number, message_key(d)); };
+  std::set<std::tuple<Span, int, std::string>> errors, known;
+  for (const auto& diagnostic : list) {
+    if (is_error(diagnostic.code.severity)) errors.insert(identity(diagnostic));
+  }
   std::erase_if(list, [&](const Diagnostic& d) {
-    return !known.emplace(d.span, d.code.number, d.code.severity, message_key(d)).second;
+    auto own = identity(d);
+    return (!is_error(d.code.severity) && errors.contains(own)) || !known.insert(std::move(own)).second;
   });
 }
 

@@ -79,6 +79,22 @@ class Harm(Case):
 
 
 class Data(Harm):
+    def test_a_database_that_needs_no_volume_at_the_usual_path(self):
+        self.assert_warned(
+            "HERD4142",
+            service("postgres:17", 'args = ["postgres", "-D", "/pg"]', 'mounts { "/pg" = one }'),
+            service("mongo:8", 'args = ["mongod", "--configsvr"]', 'mounts { "/data/configdb" = one }'),
+            service("redis:7", 'args = ["redis-server", "/s/s.conf", "--sentinel"]', 'mounts { "/s" = one }'),
+            service("redis:7", 'args = ["--save", ""]', 'mounts { "/sockets" = one }'),
+            service("redis:7", r'config { content { "/etc/r.conf" = "save \"\"" } }', 'mounts { "/sockets" = one }'))
+        self.assert_harmful("HERD4142", service("redis:7", 'args = ["--save", "60 1"]', 'mounts { "/rdb" = one }'),
+                            service("redis:7", 'args = ["--save", "", "--appendonly", "yes"]'))
+
+    def test_a_comment_is_not_a_setting(self):
+        config = 'config {{ content {{ "/etc/db.conf" = "{}" }} }}'
+        self.assert_warned("HERD4142", service("redis:7", config.format("# appendonly yes")))
+        self.assert_harmful("HERD4142", service("postgres:17", config.format("#data_directory = 'ConfigDir'")))
+
     def test_a_missing_volume(self):
         postgres = 'username = "app", password = password'
         self.assert_harmful(
@@ -196,7 +212,8 @@ class Files(Harm):
         self.assert_warned("HERD6046", self.IMAGE)
 
     def test_an_environment_file(self):
-        self.write("app/.env", '# TOKEN=iePh4aen\nPORT=80\nAPI_KEY=\nPASSWORD="changeme"\n')
+        self.write("app/.env", '# TOKEN=iePh4aen\nPORT=80\nAPI_KEY=\nPASSWORD="changeme"\n'
+                               "SECRET_KEY= # set in production\nNEXT_PUBLIC_API_KEY=iePh4aen\n")
         self.write("app/.env.test", "PASSWORD=iePh4aen\n")
         self.assert_warned("HERD6063", self.IMAGE)
         for line in "export SECRET_KEY='iePh4aen'", "URL=postgres://app:iePh4aen@db/app":
@@ -239,6 +256,14 @@ class Values(Harm):
         wrong, right = (service(DEBIAN, f'env {{ DEBUG = {value} == "true" }}') for value in ("true", "false"))
         self.assert_harmful("HERD3040", wrong)
         self.assert_warned("HERD3040", right)
+
+    def test_the_error_replaces_an_equal_warning_for_other_instances(self):
+        component = ("component service site {\n  param debug : bool\n"
+                     f'  image = {DEBIAN}, on = ops, memory = 1GiB, cpus = 1, env {{ DEBUG = debug == "true" }}\n}}\n')
+        for first, second in ("true", "false"), ("false", "true"):
+            result = self.build(f"{component}service blog from site {{ debug = {first} }}\n"
+                                f"service shop from site {{ debug = {second} }}\n")
+            self.assertEqual((result.err.count("error[HERD3040]"), result.err.count("[HERD3040]")), (1, 1), result)
 
 
 main()
