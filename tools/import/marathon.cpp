@@ -236,6 +236,11 @@ class AppConverter {
       port_names_.push_back(port["name"].text(fmt::format("port{}", port_names_.size())));
       block_.put("ports", port_names_.back(), entries, port.path());
     }
+    if (!port_names_.empty()) {
+      draft_.approximate(app_.path(),
+                         "once you declare agents or a proxy, its ports admit only the cluster; name other "
+                         "clients in `tasks_allow_from`, and in the `allow_from` of `service_ports`");
+    }
   }
 
   /// Passes the volumes to Marathon unchanged unless `mounts` can express all of them.

@@ -276,6 +276,15 @@ class Marathon(Import):
         self.assertEqual((app["instances"], app["mem"], app["env"], [port["port"] for port in app["portDefinitions"]]),
                          (3, 1024, {"CHRONOS_ZK": "ops100:2181"}, [4400]))
 
+    def test_the_summary_names_the_apps_whose_ports_a_pool_would_close(self):
+        for name, ports in ("quiet", []), ("open", [{"name": "http", "port": 10001}]):
+            (self.directory / "cluster.herd").unlink(missing_ok=True)
+            (self.directory / "herd.lock").unlink(missing_ok=True)
+            self.write("apps.json", json.dumps({"id": name, "cmd": "serve", "portDefinitions": ports}))
+            result = self.run_import("marathon", "apps.json")
+            self.assert_code(result, 0)
+            self.assertEqual("tasks_allow_from" in result.out + result.err, bool(ports), result)
+
     def test_a_group_keeps_ids_dependencies_and_the_order_of_ports(self):
         apps = self.definitions({"id": "/shop", "apps": [
             {"id": "db", "cmd": "serve", "backoffSeconds": 7, "version": "2020-01-01T00:00:00Z"},
