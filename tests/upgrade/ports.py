@@ -1,4 +1,7 @@
-"""Tests that a rollback closes no port that a release has left open. The hosts are fakes."""
+"""Tests that a rollback closes no port that a release has left open, and restores the clients of the others.
+
+The hosts are fakes.
+"""
 import json
 
 from fake_hosts import History
@@ -40,6 +43,14 @@ class OpenPorts(History):
         self.assertTrue(self.is_restricted())
         self.rollback("--to", released)
         self.assertFalse(self.is_restricted())
+
+    def test_a_rollback_undoes_the_opening_of_a_port(self):
+        self.deploy()
+        self.replace("http = 8080", 'http = { listen = 8080, allow_from = "0.0.0.0/0" }')
+        self.deploy()
+        self.assertFalse(self.is_restricted())
+        self.rollback()
+        self.assertTrue(self.is_restricted())
 
     def test_a_commit_from_before_the_first_lock(self):
         self.git("add", "cluster.herd")
