@@ -19,6 +19,6 @@ agent_port=5051
 
 # The clients that may connect to the tasks.
 task_clients=(cluster)
-task_ports=31000:32000
+task_ports='5432 6000:6010 31000:32000 33000:34000'
 
 prepare_main "$@"
