@@ -43,7 +43,8 @@ sed -i "s/^cluster [a-z]* {/& debian_tag = \"$unlocked_tag\",/" {web,nomad,kuber
 cp "$integration/commands/compose/echo.pl" lab/
 # shellcheck disable=SC2016 # each `$` is literal
 printf '%s\n%s' '${X:-y} $HOME %{x} {{ x }} $(X) $$ '\''a'\'' "b" \n #c é' $'second\tline' >lab/token
-echo "only a deployment reads this file" >lab/vault.yml
+# The compiler checks the header. Only a deployment would decrypt the rest.
+printf '%s\n' "\$ANSIBLE_VAULT;1.1;AES256" 00 >lab/vault.yml
 for name in token printed sealed placed; do cp lab/token "local/$name"; done
 echo report >local/report-token
 cat >environment <<'END'
