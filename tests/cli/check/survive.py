@@ -161,7 +161,8 @@ args = ["--db", web.hosts[0], "--advertise", "\\(host.name):80"],
 allow HERD7001 because "Nomad is not downloaded"
 volume raft { host_path = "/srv/nomad" }
 service nomad from std.nomad.server { on = ops, memory = 1GiB, cpus = 0.1, mounts { "/data" = raft } }
-slaves workers { hosts = "worker[1..3]", masters = nomad, attributes { ssd = host.number == 2 } }
+slaves workers { hosts = "worker[1..3]", masters = nomad, attributes { ssd = host.number == 2 }
+                 address = "10.0.9.\\(host.number)" }
 kubernetes k8s { context = "test", namespace = "test" }
 app shop { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, placement { attributes { ssd = true } } }
 app blog { on = [nomad, k8s], image = debian, memory = 64MiB, cpus = 0.1, placement { attributes { ssd = true } } }
