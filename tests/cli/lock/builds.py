@@ -29,6 +29,7 @@ kubernetes kube { context = "demo", namespace = "demo" }
 
 component app task { image = web, memory = 64MiB, cpus = 0.1 }
 app chronos from task { on = marathon, provides = "chronos", ports { http = 4400 } }
+allow HERD4158 because "a test"
 app api from task { on = nomad }
 app shop from task { on = kube }
 job report { on = chronos, image = web, memory = 64MiB, cpus = 0.1, schedule = "manual", entrypoint = ["true"] }
