@@ -1,5 +1,7 @@
 // The rule about every path to a program that does not authenticate its clients: ports, routes and ingresses.
 
+#include "compiler/checks/unauthenticated.h"
+
 #include <set>
 
 #include "compiler/checks/addresses.h"
@@ -247,6 +249,10 @@ void check_proxy_access(const Model& model, ProxyView proxy, DiagnosticSink& sin
 }
 
 }  // namespace
+
+bool leads_to_open_server(const Model& model, ProxyView proxy, const std::string& label, RouteView route) {
+  return RouteSearch(model).behind_route(proxy, label, route).has_value();
+}
 
 /// Whoever controls ZooKeeper, Mesos, a framework or the registry is root on all agents.
 void check_unauthenticated_access(const Model& model, DiagnosticSink& sink) {

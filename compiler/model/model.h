@@ -233,6 +233,9 @@ struct Model {
   std::vector<Edge> outside_edges;       ///< Edges that start in another cluster.
   std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/isolation/access.h.
   AppAddresses app_addresses;            ///< Those that the source reads, in all clusters.
+  /// False in a rollback to a source of 1.0.0, whose containers needed no reference to an unauthenticated
+  /// port.
+  bool guards_open_servers = true;
   DeclId cluster;
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// The names in `retired` that are no hosts here, which another environment must therefore have.

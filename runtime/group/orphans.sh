@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
 import common/lists common/messages common/paths common/report common/this_host docker/containers host/adoptions
-import host/inventory host/timers service/container/containers service/container/options service/container/settings
-import service/network/names service/gate service/removal
+import host/firewall host/inventory host/isolation host/ownership host/timers service/container/containers
+import service/container/options service/container/settings service/network/names service/gate service/removal
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
 # that to one service, unless it is empty. DECLARED are the services of this host. Returns the worst status.
@@ -84,6 +84,10 @@ prune_container() {
     grep -E '^--(network|add-host)=' <<<"${container[$id.label.org.herdc.definition]-}" || true
     print_name_flags "$service_name"
   )
+  if [[ -e $firewall_directory/$first_name.$service_name.access.rules && ${network[*]} == *--network=herd-* ]]; then
+    mac_address_of "$service_name" # otherwise the firewall keeps the gate from the other members
+    network+=("--mac-address=$REPLY")
+  fi
   remove_job "$id" "$service_name" || return
   may_leave "$id" "$service_name" "${network[@]}" || return
   remove_service_container "$id" "$service_name"

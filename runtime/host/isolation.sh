@@ -3,7 +3,8 @@
 #
 # The first four bytes of a container's MAC address identify its service. ebtables, the only one to see the MAC address
 # of a destination, marks the packets that the source allows. iptables refuses each other new connection to the cluster
-# or to a link-local address.
+# or to a link-local address. In the mode `off`, it refuses only those to the servers without authentication; see
+# guard.sh.
 # These files in the firewall's directory start with the deployment's first name:
 #
 #   isolation.host.rules    refuses connections. Without this file, the others have no effect.
@@ -17,17 +18,20 @@ readonly local_mark=0x2000000 # allowed if the destination is an address of this
 readonly refused_mark=0x4000000
 readonly reported_mark=0x10000000 # allowed if the destination is a further address of another host
 readonly service_mask=ff:ff:ff:ff:00:00
+readonly guard_only_line='# The isolation is off.' # starts isolation.host.rules in that mode
 
 is_isolated='' # set by the script of a service, of a job or of a host
 
 # The values of the generated isolation.conf, once load_isolation has run.
-isolation_mode=''              # report or enforce
+isolation_mode=''              # off, report or enforce
 isolated_blocks=()             # the CIDR blocks with the addresses that the source declares
 declare -gA sockets_of=()      # a line "PROTOCOL PORTS PLACE" for each socket, by the name of its destination
 declare -gA link_of=()         # the entry of `links` that opens all ports of a service, by its name
 declare -gA client_hosts=()    # these three are by the name of a service or a job
 declare -gA client_networks=() # own:NAME or internal:NAME for each of its further networks
 declare -gA client_access=()   # the names of the destinations that it may connect to
+guarded=()                     # the names of the destinations without authentication
+shared_access=()               # those that the containers outside the cluster's networks may connect to
 
 declare -gA mac_prefixes=() # the results of mac_prefix_of
 
@@ -77,6 +81,14 @@ mac_prefix_of() {
   REPLY=${mac_prefixes[$name]}
 }
 
+# mac_address_of SERVICE [NUMBER]: returns in REPLY the MAC address of one of its containers. The default is a random
+# NUMBER, for a temporary container.
+mac_address_of() {
+  local number=${2-$((RANDOM + 3))}
+  mac_prefix_of "$1"
+  printf -v REPLY %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
+}
+
 # Returns in REPLY the chain that examines the packets of this deployment's containers. It passes the connections
 # without a reference on to the chain REPLY-DENY.
 isolation_chain() {
@@ -95,7 +107,7 @@ isolate_network() {
 
 # --- The rules of the host ---
 
-# Prints the contents of isolation.host.rules. Needs `reported_addresses`.
+# Prints the rules of the modes `report` and `enforce`. Needs `reported_addresses`.
 print_host_isolation() {
   local block chain
   isolation_chain
@@ -219,13 +231,26 @@ print_refusal() {
 }
 
 # Tests whether prepare.sh has switched the isolation on.
-is_host_isolated() { [[ -e $firewall_directory/$first_name.isolation.host.rules ]]; }
+is_host_isolated() {
+  local file=$firewall_directory/$first_name.isolation.host.rules
+  [[ -e $file && $(<"$file") != "$guard_only_line"* ]]
+}
 
 # exempt_service SERVICE: suspends the isolation on this host until the service is deployed with it.
 exempt_service() {
   local rules
   isolation_chain
-  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN")
+  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN" \
+    {iptables,ip6tables}"/mangle -I $REPLY-API -i br-herd-+ -j RETURN")
+  with_network_lock set_rules "$first_name.$1.exempt" "$rules"
+}
+
+# exempt_predecessor SERVICE: suspends the rules of guard.sh on all bridges until the service is deployed, because a
+# container that it has yet to adopt may be a member of an ensemble, or its client.
+exempt_predecessor() {
+  local rules
+  isolation_chain
+  rules=$(printf '%s\n' {iptables,ip6tables}"/mangle -I $REPLY-API -j RETURN")
   with_network_lock set_rules "$first_name.$1.exempt" "$rules"
 }
 
@@ -255,7 +280,9 @@ print_access_rules() {
     print_grants "$name" "HERD-ISO-${prefix//:/}"
   )
   echo "$grants"
-  print_recorders "$prefix:00:00" "$(sha256sum <<<"$grants")"
+  if [[ $isolation_mode != off ]]; then
+    print_recorders "$prefix:00:00" "$(sha256sum <<<"$grants")"
+  fi
 }
 
 # print_grants SERVICE CHAIN: prints the rules that mark the packets which a service may send. Docker has not translated
@@ -273,10 +300,7 @@ print_grants() {
           match=" -d $REPLY:00:00/$service_mask"
           ;;
         local:*)
-          place_chain "$place"
-          for each in ${protocol/any/tcp udp}; do
-            echo "ebtables/nat -A $chain -p IPv4 --ip-proto $each --ip-dport $ports -j $REPLY"
-          done
+          print_place_jumps "$chain" "$protocol" "$ports" "$place"
           is_host_at "$host" "$place" || continue
           match='' mark=$local_mark
           ;;
@@ -287,6 +311,16 @@ print_grants() {
           "-j mark --mark-or $mark --mark-target CONTINUE"
       done
     done < <(printf %s "${sockets_of[$target]-}")
+  done
+}
+
+# print_place_jumps CHAIN PROTOCOL PORTS PLACE: prints the rules that lead to the `place_chain`.
+print_place_jumps() {
+  local chain=$1 protocol=$2 ports=$3 each
+  [[ $isolation_mode != off ]] || return 0 # the hosts report no addresses
+  place_chain "$4"
+  for each in ${protocol/any/tcp udp}; do
+    echo "ebtables/nat -A $chain -p IPv4 --ip-proto $each --ip-dport $ports -j $REPLY"
   done
 }
 

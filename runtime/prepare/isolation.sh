@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Switching the isolation of containers on and off, and giving the running ones the access that they gain.
+# Switching the isolation of containers on and off, guarding the servers without authentication, and giving the running
+# containers the access that they gain.
 #
 # A deployment prepares all hosts before it updates a service. So the members of an ensemble can reach a new one at
 # once, and a proxy can check a new route. A service loses access only when its own script has replaced the container.
 import common/blocks common/cluster_hosts common/files common/lists common/messages common/paths common/project
-import common/this_host host/addresses host/firewall host/isolation host/ownership host/records prepare/steps
+import common/this_host host/addresses host/firewall host/guard host/isolation host/ownership host/records prepare/steps
 
 readonly max_reported_addresses=256 # of one host
 
@@ -13,7 +14,11 @@ prepare_isolation() {
   if [[ -n $is_isolated ]]; then
     load_isolation
     require_distinct_identities
-    update_addresses "$@" && grant_new_access && isolate_host
+    if [[ $isolation_mode == off ]]; then
+      grant_new_access && guard_host && drop_needless_exemptions
+    else
+      update_addresses "$@" && grant_new_access && isolate_host
+    fi
   else
     lift_isolation
   fi || die "$failed" "failed to load the firewall rules of the isolation"
@@ -27,7 +32,7 @@ require_distinct_identities() {
   for name in "${!client_hosts[@]}"; do
     mac_prefix_of "$name"
     [[ -z ${owner_of_prefix[$REPLY]-} ]] ||
-      die "$could_not_run" "\`isolation\` cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
+      die "$could_not_run" "the firewall cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
         "names give the same MAC address on this host; rename one"
     owner_of_prefix[$REPLY]=$name
   done
@@ -109,7 +114,7 @@ grant_new_access() {
 isolate_host() {
   local name=$first_name.isolation.host rules
   local file=$firewall_directory/$name.rules
-  rules=$(print_host_isolation)
+  rules=$(print_host_isolation && print_guard)
   if has_contents "$file" "$rules" && firewall_is_active; then
     return 0
   fi
@@ -121,21 +126,55 @@ isolate_host() {
   with_network_lock replace_rules "$name" "$rules"
 }
 
-# The rules cannot tell the containers apart that were created before the isolation.
-exempt_deployed_services() {
+# Takes the place of isolate_host in the mode `off`. A running service may be a client of a newly guarded server.
+guard_host() {
+  local name=$first_name.isolation.host rules
+  local file=$firewall_directory/$name.rules
+  rules=$(echo "$guard_only_line" && print_guard)
+  if has_contents "$file" "$rules" && firewall_is_active; then
+    return 0
+  fi
+  begin_change "update in place: the containers that may connect to unauthenticated ports" || return 0
+
+  rm -f -- "${path_of[reported_addresses]}"
+  if ! has_contents "$file" "$rules"; then
+    exempt_deployed_services || return
+  fi
+  with_network_lock replace_rules "$name" "$rules"
+}
+
+# In the mode `off`, only a client of a guarded server needs an identity.
+drop_needless_exemptions() {
   local name
-  for name in "${!client_hosts[@]}"; do
-    [[ " ${client_hosts[$name]} " == *" $host "* ]] || continue
-    if has_claim "$deployment" "$name" && [[ ! -e $firewall_directory/$first_name.$name.access.rules ]]; then
-      exempt_service "$name" || return
+  for name in $(print_exempt_services); do
+    if [[ -z ${client_hosts[$name]-} ]] && begin_change "update in place: end the exemption of $name"; then
+      with_network_lock drop_rules "$firewall_directory/$first_name.$name.exempt.rules"* || return
     fi
   done
 }
 
+# The rules cannot tell the containers apart that were created before the isolation, or that await their adoption.
+exempt_deployed_services() {
+  local name
+  for name in "${!client_hosts[@]}"; do
+    [[ " ${client_hosts[$name]} " == *" $host "* ]] || continue
+    [[ ! -e $firewall_directory/$first_name.$name.access.rules ]] || continue
+    if has_claim "$deployment" "$name"; then
+      exempt_service "$name" || return
+    elif ((${#guarded[@]} > 0)) && has_foreign_containers; then
+      exempt_predecessor "$name" || return
+    fi
+  done
+}
+
+has_foreign_containers() {
+  [[ $(docker ps --quiet 2>/dev/null) != "$(docker ps --quiet --filter label=org.herdc.cluster 2>/dev/null)" ]]
+}
+
 lift_isolation() {
   local prefix=$firewall_directory/$first_name
-  if is_host_isolated && begin_change "update in place: isolation: off"; then
+  if [[ -e $prefix.isolation.host.rules ]] && begin_change "update in place: isolation: off"; then
     rm -f -- "${path_of[reported_addresses]}"
-    with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules
+    with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules*
   fi
 }

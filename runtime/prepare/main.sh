@@ -25,9 +25,10 @@ Prepare this host to run the containers of cluster $cluster. The script is idemp
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, now and at each boot. It
 creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
 that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
-cluster's hosts to the ports with allow_from = "cluster", restricts the ports of an agent and its tasks, and switches
-the isolation of containers on or off. If the cluster has alerts, it installs the timer of report.sh. With encryption,
-it installs WireGuard and creates the host's key; herdc deploy or the playbook then connects the hosts.
+cluster's hosts to the ports with allow_from = "cluster", restricts the ports of an agent and its tasks, keeps
+containers from unauthenticated ports, and switches their isolation on or off. If the cluster has alerts, it installs
+the timer of report.sh. With encryption, it installs WireGuard and creates the host's key; herdc deploy or the playbook
+then connects the hosts.
 
 Options:
   --dry-run    Show what would be done

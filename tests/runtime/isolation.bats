@@ -154,3 +154,37 @@ setup() { restore_host isolated; }
   assert_status 2
   assert_output 'cannot distinguish app'
 }
+
+# guard_db CLIENT: leaves the isolation off, and makes db a server without authentication.
+guard_db() {
+  write_file "$GENERATED/machines/ops/isolation.conf" 'isolation_mode=off' 'guarded+=(db:5432)' \
+    'destination db:5432 tcp 5432:5432 10.0.0.2/32' "client_hosts[$1]=ops1" "client_access[$1]=db:5432"
+}
+
+@test "without the isolation, only a running client of a guarded server suspends the rules" {
+  guard_db other
+  prepare yes
+  deploy "$run_flags web:1" "$plain"
+  refute_file "$rules/shop.web.exempt.rules"
+  refute_file "$rules/shop.web.access.rules"
+
+  prepare ''
+  refute_file "$rules/shop.isolation.host.rules"
+  guard_db web
+  prepare yes
+  [[ -e $rules/shop.web.exempt.rules ]]
+  guard_db other
+  prepare yes
+  refute_file "$rules/shop.web.exempt.rules"
+}
+
+@test "a container that may await its adoption suspends the guard on all bridges" {
+  guard_db new
+  prepare yes
+  refute_file "$rules/shop.new.exempt.rules"
+  prepare ''
+  docker create --name=by-hand web:1
+  docker start by-hand
+  prepare yes
+  grep -q -- '-API -j RETURN' "$rules/shop.new.exempt.rules"
+}

@@ -8,6 +8,7 @@ from fake_hosts import History
 from herdc import main
 
 PORT = 'service shop { image = debian, on = ops, memory = 64MiB, cpus = 0.1, ports { http = 8080 } }\n'
+CONSOLE = PORT.replace("shop", "console").replace("8080 }", '8081 }, provides = "marathon"')
 
 
 class OpenPorts(History):
@@ -51,6 +52,15 @@ class OpenPorts(History):
         self.assertFalse(self.is_restricted())
         self.rollback()
         self.assertTrue(self.is_restricted())
+
+    def test_an_unauthenticated_port_needs_no_reference(self):
+        self.source(more=PORT + CONSOLE)
+        released = self.commit_as_released()
+        self.upgrade()
+        probed = self.state / "hosts/10.0.0.2/probed/console"
+        self.assertIn("is_isolated=yes", probed.read_text())
+        self.rollback("--to", released)
+        self.assertNotIn("is_isolated=yes", probed.read_text())
 
     def test_a_commit_from_before_the_first_lock(self):
         self.git("add", "cluster.herd")

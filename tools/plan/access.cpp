@@ -22,7 +22,7 @@ std::map<std::string, AccessMatrix::Grants> reach_in(const model::Model& model) 
     const auto bypasses = topology::bypasses_of(model, service);
     if (!bypasses.empty()) {
       own[all_ports] = bypasses.front().span;
-    } else if (matrix.clients.contains(service->name)) {
+    } else if (topology::is_isolated(model, service)) {
       own = matrix.clients.at(service->name);
       std::erase_if(own, [&](const auto& grant) {
         return topology::is_own(model, matrix.destinations.at(grant.first), model.id_of(service));

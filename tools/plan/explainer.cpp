@@ -135,7 +135,7 @@ std::vector<Span> Explainer::origins_of(const backend::Property* property,
   const auto text = text_of(*property, lines, is_new);
   std::vector<Span> spans;
   images.add_digest_origins(text, spans);
-  if (lines.empty() && property->origins != nullptr) {
+  if (lines.empty() && property->origins != nullptr && property->origins->size() > 0) {
     const auto of_value = (*property->origins)[0];
     spans.insert(spans.end(), of_value.begin(), of_value.end());
   }

@@ -40,6 +40,7 @@ class Emitter {
     check_port_conflicts(model_, sink_);
     check_vault_files(model_, sink_);
     check_identities(model_, access_, tree_.name, sink_);
+    check_shared_access(model_, access_, sink_);
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);
@@ -130,7 +131,8 @@ class Emitter {
       const auto& service = model_[id];
       DiagnosticSink repeated;
       const auto container =
-          build_container(model_, images_, id, model_.replicas.contains(id) ? repeated : sink_);
+          build_container(model_, images_, id, model_.replicas.contains(id) ? repeated : sink_,
+                          access_.clients.contains(service.name));
       const auto owner = owner_of(id);
       const auto job = model::job_of(model_, service);
       put_named(job ? job_script(container, job_settings(model_, job, images_)) : service_script(container),
@@ -175,9 +177,9 @@ class Emitter {
       put(group_entry(service), fmt::format("core/{}-up.d/{}.conf", machines.name, service.name),
           service.owner, false);
     }
-    if (has_isolation(model_, id)) {
+    if (has_isolation(model_, id) || !access_.guarded.empty()) {
       script.is_isolated = true;
-      put(isolation_settings(model_, access_), isolation_path(machines.name), owner, false);
+      put(isolation_settings(model_, access_, id), isolation_path(machines.name), owner, false);
     }
     if (topology::encryption_of(model_)) {
       script.is_encrypted = true;
@@ -250,7 +252,7 @@ class Emitter {
   const SourceMap& sources_;
   model::ClusterView cluster_;
   Identity identity_;
-  const topology::AccessMatrix access_ = enforced_access(model_);
+  const topology::AccessMatrix access_ = topology::access_matrix(model_);
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
 };

@@ -358,7 +358,7 @@ void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images
 }  // namespace
 
 Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service,
-                          DiagnosticSink& sink) {
+                          DiagnosticSink& sink, bool is_identified) {
   ContainerBuilder builder(model, service, sink);
   image::check_limits(builder.service(), sink);
   check_workdir(builder);
@@ -367,7 +367,7 @@ Container build_container(const model::Model& model, const image::Contexts& imag
   // The flags appear in the script in this order.
   add_runtime_flags(builder);
   add_networking(builder);
-  add_isolation(builder);
+  add_isolation(builder, is_identified);
   add_options(builder);
   add_storage(builder);
   add_env(builder);

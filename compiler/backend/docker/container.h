@@ -212,9 +212,10 @@ struct Container {
 std::string network_name(const Container& container);
 
 /// Computes the arguments of `docker create` for each host of `service`, which must be valid.
-/// Reports every setting that Docker cannot express.
+/// Reports every setting that Docker cannot express. `is_identified` says that the service is among the
+/// `clients` of the access matrix.
 Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service,
-                          DiagnosticSink& sink);
+                          DiagnosticSink& sink, bool is_identified = false);
 
 /// Returns the address of each host of the cluster as a CIDR block, which is what `allow_from = "cluster"`
 /// admits.

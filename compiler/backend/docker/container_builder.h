@@ -56,7 +56,7 @@ void add_networking(ContainerBuilder& builder);
 void add_restriction(ContainerBuilder& builder, model::PortView port, const ShellWord& address);
 
 /// Adds the flags of an isolated container, and reports the settings with which it could bypass the firewall.
-void add_isolation(ContainerBuilder& builder);
+void add_isolation(ContainerBuilder& builder, bool is_identified);
 
 /// Formats the numbers of a port if they start at `first`: "80", or "8000-8010" for a range.
 std::string port_numbers(model::PortView port, std::int64_t first, std::string_view separator = "-");

@@ -52,6 +52,18 @@ void check_host_links(model::ServiceView service, DiagnosticSink& sink) {
   }
 }
 
+/// Returns the spans of a destination, and of the hosts whose addresses it has.
+std::vector<Span> destination_origins(const model::Model& model, const topology::Destination& destination) {
+  std::vector<Span> origins;
+  const auto owners = destination.service.valid() ? std::vector{destination.service}
+                                                  : model.of_kind(schema::BlockType::slaves);
+  for (const auto owner : owners) {
+    for (const auto host : model.hosts_of(owner)) origins.push_back(model.hosts[host].span);
+  }
+  origins.push_back(destination.span);  // last, because a plan shows the first one for a changed address
+  return origins;
+}
+
 void add_destinations(artifact::Lines& lines, const model::Model& model,
                       const topology::AccessMatrix& matrix) {
   lines.add("").add("# The name, the protocol, the ports, and where they are open.");
@@ -62,7 +74,7 @@ void add_destinations(artifact::Lines& lines, const model::Model& model,
       if (places.empty()) continue;  // it is published on a loopback address
       lines.add(fmt::format("destination {} {} {}:{} {}", literal(name), socket.protocol, socket.first,
                             socket.last, places),
-                destination.span);
+                destination_origins(model, destination));
     }
   }
 }
@@ -80,7 +92,7 @@ void add_link_names(artifact::Lines& lines, const model::Model& model) {
 }
 
 void add_client(artifact::Lines& lines, const model::Model& model, model::ServiceView client,
-                const topology::AccessMatrix::Grants& grants) {
+                const topology::AccessMatrix& matrix) {
   const auto key = literal(client->name);
   std::vector<std::string> hosts;
   for (const auto id : client.on()) hosts.push_back(model.hosts[*id].name);
@@ -92,14 +104,37 @@ void add_client(artifact::Lines& lines, const model::Model& model, model::Servic
     const auto entry = fmt::format(" {}:{}", network.internal().is_true() ? "internal" : "own", *name);
     lines.add(fmt::format("client_networks[{}]+={}", key, literal(entry)), name.span());
   }
-  for (const auto& [name, span] : grants) {
-    lines.add(fmt::format("client_access[{}]+={}", key, literal(" " + name)), span);
+  for (const auto& [name, span] : matrix.clients.at(client->name)) {
+    lines.add(fmt::format("client_access[{}]+={}", key, literal(" " + name)),
+              {span, matrix.destinations.at(name).span});
+  }
+}
+
+/// Returns the destinations that all unidentified containers on the hosts of a group may connect to.
+topology::AccessMatrix::Grants shared_grants(const topology::AccessMatrix& matrix, model::DeclId group) {
+  topology::AccessMatrix::Grants grants;
+  for (const auto& client : matrix.guarded_clients) {
+    if (client.shares_grants && client.groups.contains(group)) {
+      grants.insert(client.grants.begin(), client.grants.end());
+    }
+  }
+  return grants;
+}
+
+void add_guarded(artifact::Lines& lines, const topology::AccessMatrix& matrix, model::DeclId group) {
+  if (matrix.guarded.empty()) return;
+  lines.add("").add("# The destinations without authentication, and those that are open to all tasks here.");
+  for (const auto& name : matrix.guarded) {
+    lines.add("guarded+=" + runtime::literals({name}), matrix.destinations.at(name).span);
+  }
+  for (const auto& [name, span] : shared_grants(matrix, group)) {
+    lines.add("shared_access+=" + runtime::literals({name}), {span, matrix.destinations.at(name).span});
   }
 }
 
 }  // namespace
 
-void add_isolation(ContainerBuilder& builder) {
+void add_isolation(ContainerBuilder& builder, bool is_identified) {
   const auto& model = builder.model();
   const auto service = builder.service();
   const bool is_enforced = topology::isolation_of(model) == Isolation::enforce;
@@ -113,9 +148,10 @@ void add_isolation(ContainerBuilder& builder) {
     }
     model::attach_owner(service, mark, builder.sink());
   }
-  if (!topology::is_isolated(model, service)) return;
+  const bool is_isolated = topology::is_isolated(model, service);
+  if (!is_isolated && !is_identified) return;
 
-  const auto span = model::ClusterView(model[model.cluster]).isolation().span();
+  const auto span = is_isolated ? model::ClusterView(model[model.cluster]).isolation().span() : service->span;
   builder.container.is_isolated = true;
   // The script adds the MAC address, so this label makes it a part of the definition.
   builder.flag("label", "org.herdc.isolated=true", {span});
@@ -123,7 +159,8 @@ void add_isolation(ContainerBuilder& builder) {
     if (!flag->starts_with("--mac-address")) continue;
     builder.sink()
         .report(catalog::unusable_docker_flag, flag.span(), "--mac-address",
-                "`isolation` identifies a container by its MAC address")
+                "the firewall identifies this container by its MAC address")
+        .as_harm(!is_isolated)
         .with_hint("remove the flag");
   }
   const auto is_raw = [](auto name) { return name == "NET_RAW" || name == "ALL"; };
@@ -133,9 +170,30 @@ void add_isolation(ContainerBuilder& builder) {
   }
 }
 
-topology::AccessMatrix enforced_access(const model::Model& model) {
-  return topology::isolation_of(model) == Isolation::off ? topology::AccessMatrix()
-                                                         : topology::access_matrix(model);
+void check_shared_access(const model::Model& model, const topology::AccessMatrix& matrix,
+                         DiagnosticSink& sink) {
+  for (const auto& client : matrix.guarded_clients) {
+    if (!client.shares_grants || model.replicas.contains(client.id)) continue;
+    const auto& workload = model[client.id];
+    std::vector<std::string> groups, names;
+    for (const auto group : client.groups) groups.push_back("`" + model[group].path + "`");
+    std::ranges::sort(groups);
+    for (const auto& [name, span] : client.grants) names.push_back(name);
+    constexpr std::size_t max_names = 4;
+    if (names.size() > max_names) {
+      names.resize(max_names);
+      names.back() = "others";
+    }
+    const auto mark = sink.mark();
+    sink.report(catalog::shared_access, workload.span, workload.path, join(groups, ", "))
+        .as_harm()
+        .with_note(client.grants.begin()->second, "it references " + join(names, ", "))
+        .with_hint(workload.kind == schema::BlockType::service
+                       ? "the firewall cannot identify a container on an external network; leave that network"
+                       : "an agent cannot tell its tasks apart; run it as a `service`, or with `network = "
+                         "\"host\"`");
+    model::attach_owner(workload, mark, sink);
+  }
 }
 
 void check_identities(const model::Model& model, const topology::AccessMatrix& matrix,
@@ -158,18 +216,42 @@ bool has_isolation(const model::Model& model, model::DeclId group) {
                              [&](auto service) { return std::ranges::any_of(service.on(), is_in_group); });
 }
 
-artifact::Lines isolation_settings(const model::Model& model, const topology::AccessMatrix& matrix) {
+artifact::Lines isolation_settings(const model::Model& model, const topology::AccessMatrix& matrix,
+                                   model::DeclId group) {
   const auto mode = model::ClusterView(model[model.cluster]).isolation();
-  auto lines = entry_head(mode.span(), "The ports in the cluster that each container may connect to.");
-  lines.add("isolation_mode=" + *mode);
-  lines.add("isolated_blocks=" + runtime::literals(cidr_blocks(matrix.addresses)));
+  const bool is_on = has_isolation(model, group);
+  auto lines = entry_head(is_on ? mode.span() : model[group].span,
+                          "The ports in the cluster that each container may connect to.");
+  lines.add("isolation_mode=" + (is_on ? *mode : "off"));
+  if (is_on) lines.add("isolated_blocks=" + runtime::literals(cidr_blocks(matrix.addresses)));
   add_destinations(lines, model, matrix);
-  add_link_names(lines, model);
+  add_guarded(lines, matrix, group);
+  if (is_on) add_link_names(lines, model);
   for (const auto client : model::all<model::ServiceView>(model)) {
-    const auto grants = matrix.clients.find(client->name);
-    if (grants != matrix.clients.end()) add_client(lines, model, client, grants->second);
+    if (matrix.clients.contains(client->name)) add_client(lines, model, client, matrix);
   }
   return lines;
+}
+
+std::optional<backend::Property> guard_property(const model::Model& model,
+                                                const topology::AccessMatrix& matrix, model::DeclId group) {
+  if (matrix.guarded.empty()) return std::nullopt;
+  backend::LineList lines;
+  for (const auto& name : matrix.guarded) {
+    const auto& destination = matrix.destinations.at(name);
+    lines.add(name, destination.span);
+    const auto origins = destination_origins(model, destination);
+    for (const auto& socket : destination.sockets) {
+      for (const auto& block : cidr_blocks(socket.addresses)) {
+        lines.add(name + " at " + block, origins);
+      }
+    }
+  }
+  for (const auto& [name, span] : shared_grants(matrix, group)) {
+    lines.add(name + " is open to all tasks", span);
+  }
+  return backend::property("unauthenticated ports", std::move(lines), backend::Effect::update_in_place,
+                           matrix.destinations.at(*matrix.guarded.begin()).span);
 }
 
 std::optional<backend::Property> access_property(const topology::AccessMatrix& matrix,
@@ -182,6 +264,7 @@ std::optional<backend::Property> access_property(const topology::AccessMatrix& m
     const auto& destination = matrix.destinations.at(name);
     auto text = name;
     for (const auto& socket : destination.sockets) {
+      if (matrix.guarded.contains(name)) break;  // `guard_property` has its addresses
       if (socket.is_in_container && destination.is_declared) {
         text += fmt::format(", port {} of its container", socket.first);
       }

@@ -483,6 +483,7 @@ std::vector<std::string> start_orders(const backend::Input& input) {
 struct SharedProperties {
   Property names;                         ///< /etc/hosts
   std::vector<std::string> start_orders;  ///< indexed by `HostId`
+  const topology::AccessMatrix& access;
 };
 
 /// Describes a boot unit without the name of its deployment, because a take-over renames the unit.
@@ -534,6 +535,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
     if (const auto mode = model::ClusterView(model[model.cluster]).isolation(); has_isolation(model, group)) {
       properties.push_back({"isolation", *mode, Effect::update_in_place, mode.span()});
     }
+    if (auto guard = guard_property(model, all.access, group)) properties.push_back(std::move(*guard));
     if (auto tunnel = encryption_property(model)) properties.push_back(std::move(*tunnel));
     if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
@@ -556,12 +558,13 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   const auto& model = input.model;
   DiagnosticSink ignored;  // `emit` has already reported these.
   const auto cluster = cluster_clients(model);
-  const auto matrix = enforced_access(model);
+  const auto matrix = topology::access_matrix(model);
   const backend::SecretVersions secret_versions(model);
   const bool has_other_access = std::ranges::any_of(
       groups(model), [&](auto group) { return compared.differs(isolation_path(model[group].name)); });
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto container = build_container(model, input.images, id, ignored);
+    const auto container =
+        build_container(model, input.images, id, ignored, matrix.clients.contains(model[id].name));
     const auto image = input.images.contexts.find(*model::ServiceView(model[id]).image());
     add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, cluster,
                 {has_other_access, access_property(matrix, model[id])}, compared, state);
@@ -575,7 +578,7 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   for (const auto& [id, context] : input.images.contexts) {
     add_image(model[id], context, registry, compared, state);
   }
-  const SharedProperties all{hosts_file(model), start_orders(input)};
+  const SharedProperties all{hosts_file(model), start_orders(input), matrix};
   for (const auto group : groups(model)) add_machines(input, group, all, compared, state);
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/backend/api/route_table_file.h"
+#include "compiler/backend/haproxy/agent_refusals.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
@@ -146,7 +147,8 @@ void check_moved_health_paths(const backend::PlanContext& context) {
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   for (const auto id : input.model.of_kind(schema::BlockType::proxy)) {
-    const auto proxy = build_proxy(input.model, input.engines, id, sink);
+    auto proxy = build_proxy(input.model, input.engines, id, sink);
+    refuse_agents(input.model, model::ProxyView(input.model[id]), proxy);
     const auto owner = "proxy " + input.model[id].path;
     const auto put = [&](const artifact::Lines& lines, const std::string& path) {
       tree.add(lines.finish(path, owner, false));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/backend/haproxy/agent_refusals.h"
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
@@ -359,6 +360,7 @@ void add_backend(Lines& all, const Proxy& proxy, const Route& route) {
   add_hsts(lines, proxy, source.hsts());
   add_headers(lines, "http-after-response", source.response_headers());
   add_allow_list(lines, proxy, route);
+  add_agent_refusal(lines, proxy, route);
   add_rate_limit(lines, proxy, route);
   add_https_redirect(lines, proxy, route);
   add_maintenance(lines, proxy, source.maintenance());

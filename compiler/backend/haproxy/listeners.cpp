@@ -27,6 +27,7 @@ constexpr int max_trusted_hops = 3;
 
 ClusterNetworks networks_of_group(const model::Model& model, const model::Declaration& group) {
   ClusterNetworks result;
+  result.group = model.id_of(group);
   std::set<std::string> ipv4, ipv6;
   for (const auto id : model::host_list(group)) {
     const auto& host = model.hosts[*id];
@@ -86,15 +87,7 @@ void add_source_acl(artifact::Lines& lines, std::string_view name,
 
 void add_unlimited_clients(artifact::Lines& lines, const Proxy& proxy) {
   lines.add(fmt::format("  acl unlimited src {}", local_networks));
-  for (const auto& [networks, origins] : proxy.listeners.cluster) {
-    for (std::size_t first = 0; first < networks.size(); first += networks_per_line) {
-      std::string line = "  acl unlimited src";
-      for (auto i = first; i < std::min(first + networks_per_line, networks.size()); ++i) {
-        line += " " + word(networks[i]);
-      }
-      lines.add(line, origins);
-    }
-  }
+  for (const auto& group : proxy.listeners.cluster) add_group_acl(lines, "unlimited src", group);
   add_source_acl(lines, "unlimited", proxy.trusted_proxies);
 }
 
@@ -224,6 +217,17 @@ void add_client_acl(artifact::Lines& lines, const Proxy& proxy, std::string_view
                     const SpannedString& network) {
   const auto* client = proxy.trusted_proxies.empty() ? "src" : "var(txn.client) -m ip";
   lines.add(fmt::format("  acl {} {} {}", name, client, word(network.text)), network.span);
+}
+
+void add_group_acl(artifact::Lines& lines, std::string_view criterion, const ClusterNetworks& group) {
+  const auto& networks = group.networks;
+  for (std::size_t first = 0; first < networks.size(); first += networks_per_line) {
+    auto line = fmt::format("  acl {}", criterion);
+    for (auto i = first; i < std::min(first + networks_per_line, networks.size()); ++i) {
+      line += " " + word(networks[i]);
+    }
+    lines.add(line, group.origins);
+  }
 }
 
 void add_header_limit(artifact::Lines& lines, const Proxy& proxy) {

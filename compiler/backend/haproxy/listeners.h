@@ -26,6 +26,9 @@ void add_client_lookup(artifact::Lines& lines, const Proxy& proxy);
 void add_client_acl(artifact::Lines& lines, const Proxy& proxy, std::string_view name,
                     const SpannedString& network);
 
+/// Adds the addresses of a group to an ACL. `criterion` is its name and what it tests, such as "agent src".
+void add_group_acl(artifact::Lines& lines, std::string_view criterion, const ClusterNetworks& group);
+
 /// Adds the rule that enforces `max_header_size` to an HTTP frontend.
 void add_header_limit(artifact::Lines& lines, const Proxy& proxy);
 

@@ -51,6 +51,7 @@ struct Stats {
 struct ClusterNetworks {
   std::vector<std::string> networks;  ///< CIDR blocks, and IPv6 addresses
   std::vector<Span> origins;
+  model::DeclId group = {};  ///< invalid for Kubernetes
 };
 
 /// The settings that apply to all listeners.

@@ -103,6 +103,8 @@ struct Route {
   std::optional<SpannedString> ca;     ///< the name of the secret that verifies the servers
   std::vector<Target> targets;
   std::vector<SpannedString> raw_lines;
+  std::vector<model::DeclId> refused_pools;  ///< see `refuse_agents`
+  bool serves_images = false;                ///< those pools may still pull from it
 
   /// Returns the first pattern with a host name that is not a wildcard, or null.
   const topology::RoutePattern* exact_host() const;

@@ -118,6 +118,7 @@ class DefaultClients {
 
 void add_default_clients(Evaluator& ev, model::Model& model) {
   DefaultClients(ev, model).run();
+  model.guards_open_servers = !ev.lock().has_open_ports || !ev.sink().tolerates_harm();
 }
 
 }  // namespace herdc::sema

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/schedulers.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
@@ -75,6 +76,20 @@ std::vector<Setting> settings_of(const model::Model& model, model::ServiceView s
   for (const auto* value :
        {service.env().raw(), service.entrypoint().raw(), service.args().raw(),
         service.health().command().raw(), service.checks().raw(), service.config().raw()}) {
+    collect(model, "", AnyView(value), all);
+  }
+  return all;
+}
+
+std::vector<Setting> task_settings_of(const model::Model& model, const model::Declaration& workload) {
+  const auto app = model::as<model::AppView>(workload);
+  if (!app) {
+    const auto service = model::as_service(workload);
+    return settings_of(model, model::ServiceView(service));
+  }
+  std::vector<Setting> all;
+  for (const auto* value : {app.env().raw(), app.cmd().raw(), app.args().raw(), app.health().raw(),
+                            app.config().raw(), app.marathon().raw(), app.nomad().raw()}) {
     collect(model, "", AnyView(value), all);
   }
   return all;

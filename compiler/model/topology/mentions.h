@@ -20,6 +20,8 @@ struct Setting {
 /// Returns the environment, the command, the checks and the configuration files of a service. A value
 /// that differs per host is listed for every host.
 std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service);
+/// Does the same for an app, or a job on a scheduler.
+std::vector<Setting> task_settings_of(const model::Model& model, const model::Declaration& workload);
 
 /// Returns the words of `text` that could be names of declarations or numbers. They point into `text`.
 std::vector<std::string_view> words_in(std::string_view text);

@@ -168,7 +168,7 @@ class AppAddresses(Case):
         for client in APP % "marathon.url", SERVICE % ("other", "marathon.url"):
             self.source(MARATHON + AGENTS + client)
             address = re.search("help: write `(.*?)`", self.herdc("check").err)[1]
-            self.source(MARATHON + AGENTS + client.replace("marathon.url", address))
+            self.source(MARATHON + AGENTS + client.replace("marathon.url", address) + 'allow HERD4237 because "a test"')
             result = self.herdc("check")
             self.assert_code(result, 0)
             self.assertNotIn("HERD4153", result.err)

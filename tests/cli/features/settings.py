@@ -27,6 +27,7 @@ slaves cattle {{ hosts = "cow1", address = "10.0.1.1", masters = master }}
 app chronos from std.chronos.app {{ FIELDS {SIZE}, zookeeper = zookeeper, masters = master, api_login = login }}
 secret login {{ from_env = "LOGIN" }}
 allow HERD4142 because "the test keeps no data"
+allow HERD4237 because "a test"
 """
 
 

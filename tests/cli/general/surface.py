@@ -10,7 +10,7 @@ SURFACE = {
     "commands": 35,
     "options": 97,
     "fields": 609,
-    "diagnostic codes": 504,
+    "diagnostic codes": 505,
 }
 
 

@@ -1,11 +1,21 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # run.sh sets these variables
 # A machine outside the cluster scans a cluster without any `allow_from`. The switch plays that machine, and listeners
-# play SSH, a Mesos agent and its tasks.
+# play SSH, a Mesos agent and its tasks. closed-ports/*.sh test which containers reach a server without a login.
 require python3
-start_light_hosts ops100 ops110
-change cluster.herd 100..110 100..100
+start_light_hosts ops100 ops110 ops120
+change cluster.herd 100..120 100..100
 change cluster.herd 'test.example.com" }' 'test.example.com", networks { back = {} } }'
+prepare_host() { # HOST GROUP [OPTION…]
+  tar -C "$tree" -c machines runtime project.conf hosts.conf | on "$1" tar -C /root -x
+  expect 0 "$1" "/root/machines/$2/prepare.sh" "${@:3}"
+}
+# answer HOST CONTAINER ADDRESS:PORT: prints the page that the container gets, or `none`.
+answer() { on "$1" docker exec "$2" timeout 3 wget -qO- "http://$3/" 2>/dev/null || echo none; }
+
+# shellcheck source=/dev/null
+source "$light/cases/closed-ports/services.sh"
+
 declare_proxy_image
 declare_in_project <<'END'
 service web from small { on = ops, env { VERSION = "web" }, ports { http = 8080 } }
@@ -44,13 +54,10 @@ deploy --only web,db,node,client,edge
 assert_output 'nothing uses service port 10000'
 
 declare_in_project <<'END'
-service masters from small { on = ops, provides = "mesos-master", ports { http = 5050 }, output zk = "zk://a1:1/m" }
+service masters from small { on = ops, provides = "mesos-master", output zk = "zk://a1:1/m",
+  env { VERSION = "masters" }, ports { http = { listen = 8080, host_port = 5050 } } }
 slaves cattle { hosts = ["ops110"], address = "10.77.0.110", masters = masters, flags { work_dir = "/srv/mesos" } }
 END
-prepare_host() { # HOST GROUP [OPTION…]
-  tar -C "$tree" -c machines runtime project.conf hosts.conf | on "$1" tar -C /root -x
-  expect 0 "$1" "/root/machines/$2/prepare.sh" "${@:3}"
-}
 compile
 prepare_host ops100 ops
 prepare_host ops110 cattle
@@ -59,7 +66,7 @@ start ssh-ops100 on ops100 busybox httpd -f -p 22
 for port in 22 5051 31001; do start "listener-$port" on ops110 busybox httpd -f -p "$port"; done
 image=$(on ops100 docker inspect --format '{{.Image}}' web)
 on ops100 docker save "$image" | on ops110 docker load --quiet
-on ops110 docker run --detach --init --publish 31000:8080 --env VERSION=task "$image"
+on ops110 docker run --name task --detach --init --publish 31000:8080 --env VERSION=task "$image"
 wait_for 20 "the task" from_host ops100 curl --fail "http://$(address_of ops110):31000/"
 
 scan() { "${@:2}" "$light/cases/closed-ports/scan.py" "$(address_of "$1")"; } # HOST CLIENT…
@@ -90,3 +97,6 @@ prepare_host ops110 cattle
 assert_equal "the ports for the load balancer" "22 31000 31001" "$(scan ops110 at_switch)"
 prepare_host ops110 cattle --dry-run
 assert_output 'ops110: keep'
+
+# shellcheck source=/dev/null
+source "$light/cases/closed-ports/tasks.sh"

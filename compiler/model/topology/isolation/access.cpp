@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/links.h"
@@ -57,6 +58,43 @@ bool is_remote_address(const std::string& text) {
   return is_ipv4(text) && !text.starts_with("127.") && !text.starts_with("0.");
 }
 
+bool is_on_managed_network(const Model& model, ServiceView service) {
+  return std::ranges::any_of(networks_of(service),
+                             [&](const auto& name) { return !is_external_network(model, name); });
+}
+
+bool is_part_of_mesos(ServiceView service) {
+  return is_mesos_master(*service) || schema::traits_of(model::engine_of(*service)).uses_mesos;
+}
+
+/// Returns whether the tasks of an app or a job are on a bridge, and not on the network of their agent.
+bool has_bridged_tasks(const model::Declaration& workload) {
+  if (const auto job = model::as<model::JobView>(workload)) return job.image() && job.network() != "host";
+  const model::AppView app(workload);
+  return app.image() && app.network() != "host";
+}
+
+/// Returns the ports of a proxy whose route leads to a server without authentication.
+std::set<std::int64_t> open_listeners(const Model& model, model::ProxyView proxy) {
+  const auto is_open = [&](PortView port) {
+    return model::unauthenticated(model, model[port->owner]) && !requires_login(model, port);
+  };
+  std::set<std::int64_t> numbers;
+  for (const auto& [label, route] : proxy.route()) {
+    if (route.auth() || std::ranges::none_of(ports_of(route), is_open)) continue;
+    for (const auto& pattern : patterns_of(label, route)) numbers.insert(pattern.port);
+  }
+  return numbers;
+}
+
+/// Returns whether anything can be `guarded`. Most clusters without a scheduler need no matrix.
+bool has_open_server(const Model& model) {
+  return !mesos_pools(model).empty() ||
+         std::ranges::any_of(model::all<model::Workload>(model), [&](model::Workload workload) {
+           return model::unauthenticated(model, *workload).exists();
+         });
+}
+
 class MatrixBuilder {
  public:
   explicit MatrixBuilder(const Model& model) : model_(model) {}
@@ -68,9 +106,14 @@ class MatrixBuilder {
     }
     for (const auto id : services) add_service(id);
     for (const auto& use : model_.address_uses) uses_[use.from].push_back(&use);
-    for (const auto id : services) {
-      if (is_isolated(model_, ServiceView(model_[id]))) add_client(id);
+    if (!model_.guards_open_servers) result_.guarded.clear();
+    find_guarded_sockets();
+    for (const auto id : services) add_client(id);
+    for (const auto kind : {BlockType::app, BlockType::job}) {
+      for (const auto id : model_.of_kind(kind)) add_task_client(id);
     }
+    for (auto& [id, grants] : all_grants_) distribute(id, std::move(grants));
+    if (isolation_of(model_) == Isolation::off) drop_unused_destinations();
     return std::move(result_);
   }
 
@@ -84,11 +127,24 @@ class MatrixBuilder {
       host_keys_[host.name] = key_of(host);
       all_hosts_.insert(key_of(host));
       if (is_agent) agents_.open_hosts.insert(key_of(host));
+      if (const auto port = agent_port(model_, model_[group], id)) add_agent_api(host, port->number, group);
       if (!is_ipv4(host.address)) continue;
       result_.addresses.insert(host.address);
       if (is_ipv4(host.public_address)) result_.addresses.insert(host.public_address);
       if (is_agent) agents_.addresses.insert(host.address);
     }
+  }
+
+  void add_agent_api(const model::Host& host, std::int64_t number, DeclId pool) {
+    const auto name = fmt::format("(agents):{}", number);
+    const Destination empty{{}, false, {{"tcp", number, number}}, model_[pool].span};
+    auto& socket = result_.destinations.try_emplace(name, empty).first->second.sockets.front();
+    socket.open_hosts.insert(key_of(host));
+    for (const auto& address : {host.address, host.public_address}) {
+      if (is_remote_address(address)) socket.addresses.insert(address);
+    }
+    result_.guarded.insert(name);
+    agent_apis_.insert(name);
   }
 
   /// Returns the proxy that a service runs; absent for any other service.
@@ -105,12 +161,30 @@ class MatrixBuilder {
     instances_[original_of(model_, id)].push_back(id);
     if (proxy) instances_[model_.id_of(proxy)].push_back(id);
     service_named_[service->name] = id;
+    if (is_mesos_master(*service)) mesos_masters_.push_back(id);
+    const bool is_open = model::unauthenticated(model_, *service).exists();
     if (service.network() == "bridge") {
       result_.destinations[service->name + ":*"] = {id, false, {{.is_in_container = true}}, {service->span}};
+      if (is_open) result_.guarded.insert(service->name + ":*");
     }
+    const auto listeners = open_listeners(model_, proxy);
     for (const auto& [key, port] : service.ports()) {
-      if (port.listen()) add_port(service, port);
+      if (!port.listen()) continue;
+      add_port(service, port);
+      if (is_open || listeners.contains(*port.listen())) {
+        result_.guarded.insert(destination_name(service, port));
+      }
     }
+  }
+
+  void find_guarded_sockets() {
+    for (const auto& name : result_.guarded) {
+      const auto& destination = result_.destinations.at(name);
+      for (const auto& socket : destination.sockets) {
+        if (destination.is_declared || !socket.is_in_container) guarded_sockets_.push_back(socket);
+      }
+    }
+    std::ranges::sort(guarded_sockets_, {}, &Socket::first);
   }
 
   void add_port(ServiceView service, PortView port) {
@@ -120,7 +194,7 @@ class MatrixBuilder {
     destination.span = port.span();
     const auto listen = *port.listen(), last = port.last().value_or(listen);
     if (service.network() == "bridge") destination.sockets.push_back({*port.protocol(), listen, last, true});
-    if (is_private(port)) return;
+    if (is_private(port) || service.network() == "none") return;  // the Docker backend reports the latter
 
     const auto published = *reachable_number(port);
     Socket socket{*port.protocol(), published, published + last - listen};
@@ -174,12 +248,16 @@ class MatrixBuilder {
     for (const auto id : instances_[target]) grant(model_[id].name + ":*", span);
   }
 
-  /// Grants the ports that a client may mean if it names none.
+  /// Grants the ports that a client may mean if it names none. It must name a guarded one of a proxy.
   void grant_client_ports(DeclId target, Span span) {
     const auto service = model::as<ServiceView>(model_[target]);
     if (service && service.ports().empty()) return grant_everything(target, span);
     const auto ensemble = service ? ensemble_of(model_, service).value_or(Ensemble{}) : Ensemble{};
+    const bool is_proxy = model_[target].kind == BlockType::proxy || proxy_of(target);
     grant_ports(target, span, [&](PortView port) {
+      if (is_proxy) {
+        return !result_.guarded.contains(fmt::format("{}:{}", model_[target].name, *port.listen()));
+      }
       return std::ranges::none_of(ensemble.peer_ports,
                                   [&](const auto& peer) { return peer.first == port->key; });
     });
@@ -212,6 +290,10 @@ class MatrixBuilder {
   /// Grants each "HOST:PORT" and each URL in `text` whose host is an address or a name of the cluster.
   void grant_endpoints(std::string_view text, Span span) {
     for (const auto& endpoint : endpoints_in(text)) {
+      const auto has_port = [&](const Socket& one) {
+        return one.first <= endpoint.port && endpoint.port <= one.last;
+      };
+      if (!is_client_isolated_ && std::ranges::none_of(guarded_sockets_, has_port)) continue;
       if (!endpoint.is_port_implied) {
         grant_endpoint(endpoint.host, endpoint.port, span);
         continue;
@@ -254,27 +336,66 @@ class MatrixBuilder {
     for (const auto& endpoint : address->second.endpoints) grant_endpoints(endpoint, use.span);
   }
 
-  /// A scheduler chooses the hosts and the ports of its tasks.
+  /// A scheduler chooses the hosts and the ports of its tasks, so this grants all that are not guarded.
   void grant_agents(Span span) {
-    if (!agents_.open_hosts.empty()) grant_socket("(agents):*", {}, agents_, span);
+    if (agents_.open_hosts.empty()) return;
+    const auto [entry, is_new] =
+        result_.destinations.try_emplace("(agents):*", Destination{.service = {}, .span = span});
+    grant(entry->first, span);
+    if (!is_new) return;
+    auto rest = agents_;
+    for (const auto& socket : guarded_sockets_) {
+      if (!socket.overlaps(rest)) continue;
+      if (socket.first > rest.first) entry->second.sockets.emplace_back(rest).last = socket.first - 1;
+      rest.first = socket.last + 1;
+    }
+    if (rest.first <= rest.last) entry->second.sockets.push_back(std::move(rest));
+  }
+
+  /// Grants what the settings mention. The `zk://` URL of Mesos masters leads a framework on to their leader.
+  void grant_settings(const std::vector<Setting>& settings) {
+    for (const auto& setting : settings) {
+      grant_endpoints(setting.text, setting.span);
+      for (const auto id : mesos_masters_) {
+        const auto output = model_[id].outputs.find("zk");
+        const auto url =
+            output == model_[id].outputs.end() ? "" : model::AnyView(output->second).text().value_or("");
+        if (!url.empty() && setting.text.find(url) != std::string::npos) grant_client_ports(id, setting.span);
+      }
+    }
   }
 
   // Clients
 
+  void begin_client(DeclId id) {
+    grants_ = &all_grants_[id];
+    narrowed_.clear();
+    client_ = model::as<ServiceView>(model_[id]);
+    is_client_isolated_ = client_ && is_isolated(model_, client_);
+  }
+
   void add_client(DeclId id) {
     const ServiceView client(model_[id]);
-    grants_ = &result_.clients[client->name];
-    narrowed_.clear();
-    client_ = client;
-
+    if (client.network() == "none") return;
+    begin_client(id);
     grant_everything(original_of(model_, id), client->span);
     for (const auto entry : client.links()) grant_everything(*entry, entry.span());
-    for (const auto& setting : settings_of(model_, client)) grant_endpoints(setting.text, setting.span);
-    for (const auto& [label, route] : proxy_of(id).route()) add_route(route);
-    add_references(id);
+    grant_settings(settings_of(model_, client));
+    for (const auto word : client.upgrade().gate()) grant_endpoints(word.text().value_or(""), word.span());
+    add_proxy(proxy_of(id));
+    add_references(id, model::image_lineage(model_, *client));
     add_host_links(client);  // after the references, which these must not narrow
     add_name_servers(client);
     add_schedulers(id);
+  }
+
+  void add_task_client(DeclId id) {
+    if (result_.guarded.empty()) return;
+    begin_client(id);
+    grant_settings(task_settings_of(model_, model_[id]));
+    const auto job = model::as<model::JobView>(model_[id]);
+    const auto image = job ? job.image() : model::Workload(model_[id]).image();
+    add_references(id, model::image_lineage(model_, image.value_or({})));
   }
 
   void add_host_links(ServiceView client) {
@@ -292,8 +413,8 @@ class MatrixBuilder {
 
   /// Grants what the fields of a service and of its images read. A client that names a port of a service gets
   /// no other.
-  void add_references(DeclId id) {
-    auto readers = model::image_lineage(model_, model_[id]);
+  void add_references(DeclId id, std::vector<DeclId> images) {
+    auto readers = std::move(images);
     readers.push_back(proxy_of(id) ? model_.id_of(proxy_of(id)) : original_of(model_, id));
     std::map<DeclId, Span> targets;
     for (const auto reader : readers) {
@@ -303,7 +424,7 @@ class MatrixBuilder {
         targets.emplace(use->to, use->span);
       }
     }
-    for (const auto& link : links_of(model_, ServiceView(model_[id]))) {
+    for (const auto& link : client_ ? links_of(model_, client_) : std::vector<Link>()) {
       targets.emplace(model_.id_of(link.target), link.span);
     }
     for (const auto& [target, span] : targets) {
@@ -311,7 +432,16 @@ class MatrixBuilder {
     }
   }
 
+  void add_proxy(model::ProxyView proxy) {
+    for (const auto& [label, route] : proxy.route()) add_route(route);
+    const auto raw = proxy.haproxy();
+    for (const auto lines : {raw.global(), raw.defaults(), raw.frontend(), raw.sections()}) {
+      for (const auto line : lines) grant_endpoints(*line, line.span());
+    }
+  }
+
   void add_route(model::RouteView route) {
+    for (const auto line : route.haproxy()) grant_endpoints(*line, line.span());
     const auto check_number = route.check_port().as<std::int64_t>();
     for (const auto server : servers_of(route)) {
       const auto colon = server->rfind(':');
@@ -357,20 +487,24 @@ class MatrixBuilder {
   /// During an update, a second container of the service may get the requests, on ports that the host
   /// chooses.
   void add_surge_ports(ServiceView service, PortView routed, Span span) {
-    if (is_private(routed) || !overlap_blocker(model_, service).empty()) return;
+    if (!routed.listen() || is_private(routed) || !overlap_blocker(model_, service).empty()) return;
     Socket socket{.protocol = "tcp", .first = first_surge_port};
     for (const auto id : service.on()) {
       const auto key = key_of(model_.hosts[*id]);
       (is_ipv4(key) ? socket.addresses : socket.open_hosts).insert(key);
     }
     const auto name = fmt::format("{}.surge:{}-{}", service->name, socket.first, socket.last);
+    if (result_.guarded.contains(destination_name(service, routed)) && result_.guarded.insert(name).second) {
+      guarded_sockets_.insert(std::ranges::upper_bound(guarded_sockets_, socket.first, {}, &Socket::first),
+                              socket);
+    }
     grant_socket(name, routed->owner, std::move(socket), span);
   }
 
   /// A proxy queries the schedulers for the tasks of an app.
   void add_app(DeclId app, Span span) {
     const auto named = model::schedulers_of(model_[app]);
-    for (const auto id : named.empty() ? marathons_of(model_) : named) grant_client_ports(id, span);
+    for (const auto id : named.empty() ? marathons_ : named) grant_client_ports(id, span);
     grant_agents(span);
   }
 
@@ -390,14 +524,78 @@ class MatrixBuilder {
   void add_schedulers(DeclId id) {
     if (const auto role = ServiceView(model_[id]).provides()) {
       grant_agents(role.span());
+      const bool is_mesos = is_part_of_mesos(client_);
       for (const auto other : model::all<ServiceView>(model_)) {
-        if (other.provides()) grant_client_ports(model_.id_of(other), role.span());
+        if (other.provides() && is_part_of_mesos(other) == is_mesos) {
+          grant_client_ports(model_.id_of(other), role.span());
+        }
+      }
+      for (const auto& name : agent_apis_) {
+        if (is_mesos) grant(name, role.span());
       }
     }
     for (const auto& edge : model_.edges) {
       if (edge.from != id || model_[edge.to].kind != BlockType::app) continue;
       if (std::ranges::count(uses_[id], edge.to, &model::AddressUse::to) == 0) grant_agents(edge.span);
     }
+  }
+
+  // Guarded destinations
+
+  bool leads_to_guarded(const std::string& name) const {
+    const auto& destination = result_.destinations.at(name);
+    if (result_.guarded.empty()) return false;
+    if (result_.guarded.contains(name)) return true;
+    if (destination.service.valid() && model::unauthenticated(model_, model_[destination.service])) {
+      return true;
+    }
+    return std::ranges::any_of(destination.sockets, [&](const Socket& socket) {
+      return std::ranges::any_of(guarded_sockets_,
+                                 [&](const Socket& other) { return socket.overlaps(other); });
+    });
+  }
+
+  /// Enters the grants of a workload into the result.
+  void distribute(DeclId id, AccessMatrix::Grants grants) {
+    const auto service = model::as<ServiceView>(model_[id]);
+    if (service && is_isolated(model_, service)) result_.clients[service->name] = grants;
+    std::erase_if(grants, [&](const auto& entry) { return !leads_to_guarded(entry.first); });
+    // A proxy keeps its identity as its routes change, so that it is only reloaded.
+    if (grants.empty() && (result_.guarded.empty() || !proxy_of(id))) return;
+    if (!service) return add_guarded_tasks(id, std::move(grants));
+
+    if (is_on_managed_network(model_, service)) result_.clients.try_emplace(service->name, grants);
+    if (service.on().size() == 1) {
+      std::erase_if(grants, [&](const auto& entry) {
+        return is_own(model_, result_.destinations.at(entry.first), id);
+      });
+    }
+    if (grants.empty()) return;
+    AccessMatrix::GuardedClient client{id, std::move(grants), {}};
+    for (const auto host : service.on()) client.groups.insert(model_.hosts[*host].machines);
+    // A container has no identity on an external network; see runtime/service/network/isolation.sh.
+    client.shares_grants = std::ranges::any_of(
+        networks_of(service), [&](const auto& name) { return is_external_network(model_, name); });
+    result_.guarded_clients.push_back(std::move(client));
+  }
+
+  void add_guarded_tasks(DeclId id, AccessMatrix::Grants grants) {
+    if (!candidates_) candidates_.emplace(model_);
+    AccessMatrix::GuardedClient client{id, std::move(grants), {}, has_bridged_tasks(model_[id])};
+    for (const auto* agent : candidates_->agents_for(model_[id])) client.groups.insert(agent->pool);
+    if (!client.groups.empty()) result_.guarded_clients.push_back(std::move(client));
+  }
+
+  /// Keeps the generated files from changing with the other services.
+  void drop_unused_destinations() {
+    auto used = result_.guarded;
+    for (const auto& [name, grants] : result_.clients) {
+      for (const auto& entry : grants) used.insert(entry.first);
+    }
+    for (const auto& client : result_.guarded_clients) {
+      for (const auto& entry : client.grants) used.insert(entry.first);
+    }
+    std::erase_if(result_.destinations, [&](const auto& entry) { return !used.contains(entry.first); });
   }
 
   const Model& model_;
@@ -408,8 +606,16 @@ class MatrixBuilder {
   std::map<std::string, DeclId> service_named_;
   std::map<DeclId, std::vector<DeclId>> instances_;  ///< the services that run a declared service or proxy
   std::map<DeclId, std::vector<const model::AddressUse*>> uses_;  ///< by their reader
+  std::set<std::string> agent_apis_;                              ///< the names of those destinations
+  std::vector<DeclId> mesos_masters_;
+  const std::vector<DeclId> marathons_ = marathons_of(model_);
+  std::vector<Socket> guarded_sockets_;  ///< sorted by their first port
+  std::map<DeclId, AccessMatrix::Grants>
+      all_grants_;  ///< by workload, whether or not the firewall needs them
+  std::optional<Candidates> candidates_;
 
-  ServiceView client_;                      ///< the current one
+  ServiceView client_;  ///< the current one; absent if a scheduler runs it
+  bool is_client_isolated_ = false;
   AccessMatrix::Grants* grants_ = nullptr;  ///< those of that client
   std::set<DeclId> narrowed_;               ///< the services of which it names a port
 };
@@ -423,8 +629,7 @@ Isolation isolation_of(const Model& model) {
 }
 
 bool is_isolated(const Model& model, ServiceView service) {
-  const auto is_managed = [&](const auto& name) { return !is_external_network(model, name); };
-  return isolation_of(model) != Isolation::off && std::ranges::any_of(networks_of(service), is_managed);
+  return isolation_of(model) != Isolation::off && is_on_managed_network(model, service);
 }
 
 std::vector<Bypass> bypasses_of(const Model& model, ServiceView service) {
@@ -463,7 +668,20 @@ std::optional<HostLink> parse_host_link(const std::string& text) {
 }
 
 AccessMatrix access_matrix(const Model& model) {
+  if (isolation_of(model) == Isolation::off && !has_open_server(model)) return {};
   return MatrixBuilder(model).build();
+}
+
+std::set<DeclId> groups_using(const Model& model, const AccessMatrix& matrix, model::ProxyView proxy,
+                              std::int64_t port) {
+  std::set<DeclId> groups;
+  const auto name = fmt::format("{}:{}", proxy->name, port);
+  for (const auto& client : matrix.guarded_clients) {
+    if (client.grants.contains(name) && !is_own(model, matrix.destinations.at(name), client.id)) {
+      groups.insert(client.groups.begin(), client.groups.end());
+    }
+  }
+  return groups;
 }
 
 bool is_own(const Model& model, const Destination& destination, DeclId service) {

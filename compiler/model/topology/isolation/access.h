@@ -62,13 +62,32 @@ struct AccessMatrix {
   /// By name: "db:5432", "dns:53/udp", "db:*" for all ports of its containers, "*:22" for a port of all
   /// hosts, and "10.0.0.1:22" for that of one.
   std::map<std::string, Destination, NaturalLess> destinations;
-  std::map<std::string, Grants> clients;  ///< by the name of each service and job that `is_isolated`
-  std::set<std::string> addresses;        ///< the IPv4 addresses that the source gives the cluster
+  /// By the name of each service and job that the firewall identifies. Unless it `is_isolated`, it has only
+  /// the grants that lead to a `guarded` destination.
+  std::map<std::string, Grants> clients;
+  std::set<std::string> addresses;  ///< the IPv4 addresses that the source gives the cluster
+
+  /// The destinations without authentication, for which a container needs a grant even without isolation.
+  std::set<std::string, NaturalLess> guarded;
+
+  /// A service, an app or a job that references such a destination.
+  struct GuardedClient {
+    model::DeclId id;
+    Grants grants;                   ///< only those that lead to one
+    std::set<model::DeclId> groups;  ///< the pools and groups of machines where it can run
+    /// It is on a bridge where the firewall cannot identify it, so its neighbors get its grants too.
+    bool shares_grants = false;
+  };
+  std::vector<GuardedClient> guarded_clients;
 };
 
-/// Computes the matrix of a valid model, after the backends have added their services. It has no clients if
-/// the isolation is off.
+/// Computes the matrix of a valid model, after the backends have added their services. It is empty if the
+/// isolation is off and nothing is `guarded`.
 AccessMatrix access_matrix(const model::Model& model);
+
+/// Returns the pools and groups of machines on which a client of a `guarded` port of a proxy can run.
+std::set<model::DeclId> groups_using(const model::Model& model, const AccessMatrix& matrix,
+                                     model::ProxyView proxy, std::int64_t port);
 
 /// Returns whether a destination belongs to `service` or to one of its replicas.
 bool is_own(const model::Model& model, const Destination& destination, model::DeclId service);

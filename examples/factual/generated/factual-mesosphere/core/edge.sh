@@ -29,6 +29,7 @@ definition() {
     --publish="$address":4400:4400/tcp
     --publish="$address":5432:5432/tcp
     --publish="$address":10000:10000/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
@@ -56,6 +57,7 @@ service=edge
 hosts=(ops100 ops110 ops120)
 ready_port=80
 networks=(default)
+is_isolated=yes
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.routes haproxy/edge.apps)

@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":5050:5050/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/disk/ssd/data/mesos/workdir,target=/workdir'
     --env=MESOS_ADVERTISE_IP="$env_MESOS_ADVERTISE_IP"
     --env=MESOS_ADVERTISE_PORT=5050
@@ -71,6 +72,7 @@ networks=(default)
 declare -A missing_pins=(
   [mesos-master]='package aventer-mesos'
 )
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d

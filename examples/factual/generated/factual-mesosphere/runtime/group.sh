@@ -88,6 +88,10 @@ prune_container() {
     grep -E '^--(network|add-host)=' <<<"${container[$id.label.org.herdc.definition]-}" || true
     print_name_flags "$service_name"
   )
+  if [[ -e $firewall_directory/$first_name.$service_name.access.rules && ${network[*]} == *--network=herd-* ]]; then
+    mac_address_of "$service_name" # otherwise the firewall keeps the gate from the other members
+    network+=("--mac-address=$REPLY")
+  fi
   remove_job "$id" "$service_name" || return
   may_leave "$id" "$service_name" "${network[@]}" || return
   remove_service_container "$id" "$service_name"

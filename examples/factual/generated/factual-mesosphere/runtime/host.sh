@@ -2166,31 +2166,13 @@ forget_changing_facts() {
   forget_inactive_firewall
 }
 
-# ==== host/holds.sh ===================================================================================================
-# The Debian packages that herdc has held on this host, unlike those that the user has. All deployments share them.
-
-readonly holds_file=${path_of[held_packages]}
-
-# record_hold PACKAGE
-record_hold() { write_durably "$holds_file" 0644 "$({ print_files "$holds_file" && echo "$1"; } | sort --unique)"; }
-
-# Releases the recorded holds. Fails if apt-mark does.
-release_holds() {
-  local -a packages
-  [[ -e $holds_file ]] || return 0
-  mapfile -t packages < <(apt-mark showhold | grep -xFf "$holds_file")
-  if ((${#packages[@]} > 0)); then
-    apt_mark unhold "${packages[@]}" >/dev/null || return 1
-  fi
-  rm -f -- "$holds_file"
-}
-
 # ==== host/isolation.sh ===============================================================================================
 # The firewall rules that let a container connect only to the ports that its source references.
 #
 # The first four bytes of a container's MAC address identify its service. ebtables, the only one to see the MAC address
 # of a destination, marks the packets that the source allows. iptables refuses each other new connection to the cluster
-# or to a link-local address.
+# or to a link-local address. In the mode `off`, it refuses only those to the servers without authentication; see
+# guard.sh.
 # These files in the firewall's directory start with the deployment's first name:
 #
 #   isolation.host.rules    refuses connections. Without this file, the others have no effect.
@@ -2203,17 +2185,20 @@ readonly local_mark=0x2000000 # allowed if the destination is an address of this
 readonly refused_mark=0x4000000
 readonly reported_mark=0x10000000 # allowed if the destination is a further address of another host
 readonly service_mask=ff:ff:ff:ff:00:00
+readonly guard_only_line='# The isolation is off.' # starts isolation.host.rules in that mode
 
 is_isolated='' # set by the script of a service, of a job or of a host
 
 # The values of the generated isolation.conf, once load_isolation has run.
-isolation_mode=''              # report or enforce
+isolation_mode=''              # off, report or enforce
 isolated_blocks=()             # the CIDR blocks with the addresses that the source declares
 declare -gA sockets_of=()      # a line "PROTOCOL PORTS PLACE" for each socket, by the name of its destination
 declare -gA link_of=()         # the entry of `links` that opens all ports of a service, by its name
 declare -gA client_hosts=()    # these three are by the name of a service or a job
 declare -gA client_networks=() # own:NAME or internal:NAME for each of its further networks
 declare -gA client_access=()   # the names of the destinations that it may connect to
+guarded=()                     # the names of the destinations without authentication
+shared_access=()               # those that the containers outside the cluster's networks may connect to
 
 declare -gA mac_prefixes=() # the results of mac_prefix_of
 
@@ -2263,6 +2248,14 @@ mac_prefix_of() {
   REPLY=${mac_prefixes[$name]}
 }
 
+# mac_address_of SERVICE [NUMBER]: returns in REPLY the MAC address of one of its containers. The default is a random
+# NUMBER, for a temporary container.
+mac_address_of() {
+  local number=${2-$((RANDOM + 3))}
+  mac_prefix_of "$1"
+  printf -v REPLY %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
+}
+
 # Returns in REPLY the chain that examines the packets of this deployment's containers. It passes the connections
 # without a reference on to the chain REPLY-DENY.
 isolation_chain() {
@@ -2281,7 +2274,7 @@ isolate_network() {
 
 # --- The rules of the host ---
 
-# Prints the contents of isolation.host.rules. Needs `reported_addresses`.
+# Prints the rules of the modes `report` and `enforce`. Needs `reported_addresses`.
 print_host_isolation() {
   local block chain
   isolation_chain
@@ -2405,13 +2398,26 @@ print_refusal() {
 }
 
 # Tests whether prepare.sh has switched the isolation on.
-is_host_isolated() { [[ -e $firewall_directory/$first_name.isolation.host.rules ]]; }
+is_host_isolated() {
+  local file=$firewall_directory/$first_name.isolation.host.rules
+  [[ -e $file && $(<"$file") != "$guard_only_line"* ]]
+}
 
 # exempt_service SERVICE: suspends the isolation on this host until the service is deployed with it.
 exempt_service() {
   local rules
   isolation_chain
-  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN")
+  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN" \
+    {iptables,ip6tables}"/mangle -I $REPLY-API -i br-herd-+ -j RETURN")
+  with_network_lock set_rules "$first_name.$1.exempt" "$rules"
+}
+
+# exempt_predecessor SERVICE: suspends the rules of guard.sh on all bridges until the service is deployed, because a
+# container that it has yet to adopt may be a member of an ensemble, or its client.
+exempt_predecessor() {
+  local rules
+  isolation_chain
+  rules=$(printf '%s\n' {iptables,ip6tables}"/mangle -I $REPLY-API -j RETURN")
   with_network_lock set_rules "$first_name.$1.exempt" "$rules"
 }
 
@@ -2441,7 +2447,9 @@ print_access_rules() {
     print_grants "$name" "HERD-ISO-${prefix//:/}"
   )
   echo "$grants"
-  print_recorders "$prefix:00:00" "$(sha256sum <<<"$grants")"
+  if [[ $isolation_mode != off ]]; then
+    print_recorders "$prefix:00:00" "$(sha256sum <<<"$grants")"
+  fi
 }
 
 # print_grants SERVICE CHAIN: prints the rules that mark the packets which a service may send. Docker has not translated
@@ -2459,10 +2467,7 @@ print_grants() {
           match=" -d $REPLY:00:00/$service_mask"
           ;;
         local:*)
-          place_chain "$place"
-          for each in ${protocol/any/tcp udp}; do
-            echo "ebtables/nat -A $chain -p IPv4 --ip-proto $each --ip-dport $ports -j $REPLY"
-          done
+          print_place_jumps "$chain" "$protocol" "$ports" "$place"
           is_host_at "$host" "$place" || continue
           match='' mark=$local_mark
           ;;
@@ -2473,6 +2478,16 @@ print_grants() {
           "-j mark --mark-or $mark --mark-target CONTINUE"
       done
     done < <(printf %s "${sockets_of[$target]-}")
+  done
+}
+
+# print_place_jumps CHAIN PROTOCOL PORTS PLACE: prints the rules that lead to the `place_chain`.
+print_place_jumps() {
+  local chain=$1 protocol=$2 ports=$3 each
+  [[ $isolation_mode != off ]] || return 0 # the hosts report no addresses
+  place_chain "$4"
+  for each in ${protocol/any/tcp udp}; do
+    echo "ebtables/nat -A $chain -p IPv4 --ip-proto $each --ip-dport $ports -j $REPLY"
   done
 }
 
@@ -2488,6 +2503,103 @@ print_recorders() {
       "--hashlimit-upto 1/s --hashlimit-htable-expire 90000000 --hashlimit-htable-gcinterval 60000" \
       "--hashlimit-htable-size 256 --hashlimit-htable-max 131072"
   done
+}
+
+# ==== host/guard.sh ===================================================================================================
+# The rules that keep the containers on all bridges of this host from the servers without authentication, in every mode
+# of the isolation. Only this host can do that: the server sees the address of the host.
+#
+# A service on the cluster's networks gets access through the marks of isolation.sh. The other containers, such as the
+# tasks of a scheduler, cannot be told apart, and all get the `shared_access`.
+
+readonly guarded_mark=0x20000000 # the packet is for the container of such a server
+
+# Prints those rules. They see a packet before Docker translates its destination.
+print_guard() {
+  local chain program name
+  [[ ${#guarded[@]} != 0 ]] || return 0
+  isolation_chain
+  chain=$REPLY
+  printf '%s\n' {ebtables,iptables}'/nat -I PREROUTING -j HERD-ISO' \
+    "iptables/nat -I HERD-ISO -m mark --mark $refused_mark/$refused_mark -j ACCEPT" # see print_translation_guard
+  for name in "${shared_access[@]}"; do
+    print_socket_rules "$name" "$chain-TASK" '-j RETURN'
+  done
+  for program in iptables ip6tables; do
+    print_guard_entry "$chain" | sed "s|^|$program/mangle |"
+    print_refusal "$program" "$chain-SHUT"
+  done
+  for name in "${guarded[@]}"; do
+    print_socket_rules "$name" "$chain-API" "-g $chain-SHUT"
+    print_container_marks "$name"
+  done
+}
+
+# print_guard_entry CHAIN: prints the rules that lead the new connections of containers to CHAIN-API, and that let those
+# with a reference pass.
+print_guard_entry() {
+  local chain=$1 services=$1-API
+  if [[ $isolation_mode == off ]]; then
+    services=$chain # which every exemption suspends
+    echo "-A $chain -j $chain-API"
+  fi
+  # The name of a bridge does not show whether it has containers, or the host's own network card.
+  printf '%s\n' '-I PREROUTING -j HERD-ISO-NEW' \
+    '-A HERD-ISO-NEW -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN' \
+    '-A HERD-ISO-NEW -p tcp ! --syn -j RETURN' \
+    "-A HERD-ISO-NEW -i br-herd-+ -j $services" \
+    "-A HERD-ISO-NEW ! -i br-herd-+ -m physdev --physdev-in veth+ -j $chain-TASK" \
+    "-A $chain-TASK -j $chain-API" \
+    "-A $chain-API -m mark --mark $allowed_mark/$allowed_mark -j RETURN" \
+    "-A $chain-API -m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN" \
+    "-A $chain-API -m mark --mark $guarded_mark/$guarded_mark -g $chain-SHUT"
+}
+
+# print_socket_rules DESTINATION CHAIN VERDICT: prints a rule for each of its sockets on the addresses of hosts.
+print_socket_rules() {
+  local chain=$2 verdict=$3 protocol ports place each rule
+  while read -r protocol ports place; do
+    for each in ${protocol/any/tcp udp}; do
+      rule="mangle -A $chain -p $each --dport $ports"
+      if [[ $place != *:* ]]; then
+        echo "iptables/$rule -d $place $verdict"
+      elif [[ $place == local:* ]] && is_host_at "$host" "$place"; then
+        printf '%s\n' {iptables,ip6tables}"/$rule -m addrtype --dst-type LOCAL $verdict"
+      fi
+    done
+  done < <(printf %s "${sockets_of[$1]-}")
+}
+
+# print_container_marks DESTINATION: prints the rules that mark the packets to its sockets in containers.
+print_container_marks() {
+  local protocol ports place each
+  while read -r protocol ports place; do
+    [[ $place == container:* ]] || continue
+    mac_prefix_of "${place#*:}"
+    for each in ${protocol/any/tcp udp}; do
+      echo "ebtables/nat -A HERD-ISO -p IPv4 -d $REPLY:00:00/$service_mask --ip-proto $each --ip-dport $ports" \
+        "-j mark --mark-or $guarded_mark --mark-target CONTINUE"
+    done
+  done < <(printf %s "${sockets_of[$1]-}")
+}
+
+# ==== host/holds.sh ===================================================================================================
+# The Debian packages that herdc has held on this host, unlike those that the user has. All deployments share them.
+
+readonly holds_file=${path_of[held_packages]}
+
+# record_hold PACKAGE
+record_hold() { write_durably "$holds_file" 0644 "$({ print_files "$holds_file" && echo "$1"; } | sort --unique)"; }
+
+# Releases the recorded holds. Fails if apt-mark does.
+release_holds() {
+  local -a packages
+  [[ -e $holds_file ]] || return 0
+  mapfile -t packages < <(apt-mark showhold | grep -xFf "$holds_file")
+  if ((${#packages[@]} > 0)); then
+    apt_mark unhold "${packages[@]}" >/dev/null || return 1
+  fi
+  rm -f -- "$holds_file"
 }
 
 # ==== host/lifetimes.sh ===============================================================================================

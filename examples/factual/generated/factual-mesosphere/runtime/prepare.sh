@@ -1141,7 +1141,8 @@ restrict_tasks() {
 }
 
 # ==== prepare/isolation.sh ============================================================================================
-# Switching the isolation of containers on and off, and giving the running ones the access that they gain.
+# Switching the isolation of containers on and off, guarding the servers without authentication, and giving the running
+# containers the access that they gain.
 #
 # A deployment prepares all hosts before it updates a service. So the members of an ensemble can reach a new one at
 # once, and a proxy can check a new route. A service loses access only when its own script has replaced the container.
@@ -1153,7 +1154,11 @@ prepare_isolation() {
   if [[ -n $is_isolated ]]; then
     load_isolation
     require_distinct_identities
-    update_addresses "$@" && grant_new_access && isolate_host
+    if [[ $isolation_mode == off ]]; then
+      grant_new_access && guard_host && drop_needless_exemptions
+    else
+      update_addresses "$@" && grant_new_access && isolate_host
+    fi
   else
     lift_isolation
   fi || die "$failed" "failed to load the firewall rules of the isolation"
@@ -1167,7 +1172,7 @@ require_distinct_identities() {
   for name in "${!client_hosts[@]}"; do
     mac_prefix_of "$name"
     [[ -z ${owner_of_prefix[$REPLY]-} ]] ||
-      die "$could_not_run" "\`isolation\` cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
+      die "$could_not_run" "the firewall cannot distinguish $name from ${owner_of_prefix[$REPLY]}, because both" \
         "names give the same MAC address on this host; rename one"
     owner_of_prefix[$REPLY]=$name
   done
@@ -1249,7 +1254,7 @@ grant_new_access() {
 isolate_host() {
   local name=$first_name.isolation.host rules
   local file=$firewall_directory/$name.rules
-  rules=$(print_host_isolation)
+  rules=$(print_host_isolation && print_guard)
   if has_contents "$file" "$rules" && firewall_is_active; then
     return 0
   fi
@@ -1261,22 +1266,56 @@ isolate_host() {
   with_network_lock replace_rules "$name" "$rules"
 }
 
-# The rules cannot tell the containers apart that were created before the isolation.
-exempt_deployed_services() {
+# Takes the place of isolate_host in the mode `off`. A running service may be a client of a newly guarded server.
+guard_host() {
+  local name=$first_name.isolation.host rules
+  local file=$firewall_directory/$name.rules
+  rules=$(echo "$guard_only_line" && print_guard)
+  if has_contents "$file" "$rules" && firewall_is_active; then
+    return 0
+  fi
+  begin_change "update in place: the containers that may connect to unauthenticated ports" || return 0
+
+  rm -f -- "${path_of[reported_addresses]}"
+  if ! has_contents "$file" "$rules"; then
+    exempt_deployed_services || return
+  fi
+  with_network_lock replace_rules "$name" "$rules"
+}
+
+# In the mode `off`, only a client of a guarded server needs an identity.
+drop_needless_exemptions() {
   local name
-  for name in "${!client_hosts[@]}"; do
-    [[ " ${client_hosts[$name]} " == *" $host "* ]] || continue
-    if has_claim "$deployment" "$name" && [[ ! -e $firewall_directory/$first_name.$name.access.rules ]]; then
-      exempt_service "$name" || return
+  for name in $(print_exempt_services); do
+    if [[ -z ${client_hosts[$name]-} ]] && begin_change "update in place: end the exemption of $name"; then
+      with_network_lock drop_rules "$firewall_directory/$first_name.$name.exempt.rules"* || return
     fi
   done
 }
 
+# The rules cannot tell the containers apart that were created before the isolation, or that await their adoption.
+exempt_deployed_services() {
+  local name
+  for name in "${!client_hosts[@]}"; do
+    [[ " ${client_hosts[$name]} " == *" $host "* ]] || continue
+    [[ ! -e $firewall_directory/$first_name.$name.access.rules ]] || continue
+    if has_claim "$deployment" "$name"; then
+      exempt_service "$name" || return
+    elif ((${#guarded[@]} > 0)) && has_foreign_containers; then
+      exempt_predecessor "$name" || return
+    fi
+  done
+}
+
+has_foreign_containers() {
+  [[ $(docker ps --quiet 2>/dev/null) != "$(docker ps --quiet --filter label=org.herdc.cluster 2>/dev/null)" ]]
+}
+
 lift_isolation() {
   local prefix=$firewall_directory/$first_name
-  if is_host_isolated && begin_change "update in place: isolation: off"; then
+  if [[ -e $prefix.isolation.host.rules ]] && begin_change "update in place: isolation: off"; then
     rm -f -- "${path_of[reported_addresses]}"
-    with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules
+    with_network_lock drop_rules "$prefix".isolation.host.rules* "$prefix".*.exempt.rules*
   fi
 }
 
@@ -1431,9 +1470,10 @@ Prepare this host to run the containers of cluster $cluster. The script is idemp
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, now and at each boot. It
 creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
 that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
-cluster's hosts to the ports with allow_from = "cluster", restricts the ports of an agent and its tasks, and switches
-the isolation of containers on or off. If the cluster has alerts, it installs the timer of report.sh. With encryption,
-it installs WireGuard and creates the host's key; herdc deploy or the playbook then connects the hosts.
+cluster's hosts to the ports with allow_from = "cluster", restricts the ports of an agent and its tasks, keeps
+containers from unauthenticated ports, and switches their isolation on or off. If the cluster has alerts, it installs
+the timer of report.sh. With encryption, it installs WireGuard and creates the host's key; herdc deploy or the playbook
+then connects the hosts.
 
 Options:
   --dry-run    Show what would be done

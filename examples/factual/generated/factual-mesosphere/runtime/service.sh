@@ -3535,15 +3535,14 @@ may_lack_peers() { is_waiting_for_peers || [[ -n ${options[lacks_quorum]} ]]; }
 # next_surge_number.
 identity_flags() {
   local -n identified=$1
-  local number mac i flag option aliases=''
+  local number='' mac i flag option aliases=''
   [[ -n $is_isolated ]] || return 0
   case $2 in
     own) number=0 ;;
     surge) number=$3 ;;
-    temporary) number=$((RANDOM + 3)) ;;
   esac
-  mac_prefix_of "$service"
-  printf -v mac %s:%02x:%02x "$REPLY" "$((number >> 8))" "$((number & 255))"
+  mac_address_of "$service" ${number:+"$number"}
+  mac=$REPLY
   for flag in "${flags[@]}"; do
     if [[ $2 == own && $flag == --network-alias=* ]]; then
       aliases+=,alias=${flag#*=}
@@ -3573,7 +3572,7 @@ require_own_identity() {
   while IFS= read -r file; do
     file=${file##*/}
     [[ ${file%.access.rules*} == "$first_name.$service" ]] ||
-      die "$could_not_run" "\`isolation\` cannot distinguish $service from ${file%.access.rules*}, because both names" \
+      die "$could_not_run" "the firewall cannot distinguish $service from ${file%.access.rules*}, because both names" \
         "give the same MAC address; rename $service. Nothing was changed"
   done < <(grep -lsF -- "$jump" "$firewall_directory"/*.access.rules*)
 }
@@ -3582,8 +3581,8 @@ require_own_identity() {
 require_identity_support() {
   require_own_identity
   if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
-    die "$could_not_run" "with \`isolation\`, a container on several networks needs Docker 25, but this host has" \
-      "$REPLY; nothing was changed"
+    die "$could_not_run" "to be identified by the firewall, a container on several networks needs Docker 25, but" \
+      "this host has $REPLY; nothing was changed"
   fi
 }
 
@@ -3606,8 +3605,9 @@ has_identity() {
 # announce_container ID: makes a container that has just started send its MAC addresses to its neighbors, which may know
 # its IP addresses under others. Docker does that only since version 28; before, it derived the one from the other.
 announce_container() {
-  local id=$1 rules=$firewall_directory/$first_name.$service.access.rules
-  [[ -z $job && (-e $rules || -e $rules.old) ]] || return 0
+  local id=$1
+  # Even a container without an identity may get the IP address of one that had it.
+  [[ -z $job ]] && compgen -G "$firewall_directory/$first_name.*.access.rules*" >/dev/null || return 0
   if reinspect_container "$id" && [[ -n ${container[$id.ip]-} && ${container[$id.pid]} != 0 ]]; then
     # shellcheck disable=SC2016 # the inner shell expands these
     nsenter --target "${container[$id.pid]}" --net sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify

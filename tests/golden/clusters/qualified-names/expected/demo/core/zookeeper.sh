@@ -28,6 +28,7 @@ definition() {
     --publish="$address":2181:2181/tcp
     --publish="$address":3888:3888/tcp
     --publish="$address":2888:2888/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/srv/zookeeper/data,target=/data'
     --mount='type=bind,source=/srv/zookeeper/log,target=/data-log'
     --env=HOSTNAME="$env_HOSTNAME"
@@ -62,6 +63,7 @@ service=zookeeper
 hosts=(zk1.example.com zk2.example.com zk3.example.com)
 ready_port=2181
 networks=(default)
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=demo.invalid/zookeeper:4802c221f8c4123409192d019aa2158d

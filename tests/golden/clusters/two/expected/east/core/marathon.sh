@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":8080:8080/tcp
     --publish="$address":15101:15101/tcp
+    --label=org.herdc.isolated=true
     --env=JAVA_TOOL_OPTIONS=-Xmx512m
     --env=LIBPROCESS_ADVERTISE_IP="$env_LIBPROCESS_ADVERTISE_IP"
     --env=LIBPROCESS_ADVERTISE_PORT=15101
@@ -70,6 +71,7 @@ service=marathon
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=8080
 networks=(default)
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=registry.east.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d

@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":5050:5050/tcp
+    --label=org.herdc.isolated=true
     --env=MESOS_ADVERTISE_IP="$env_MESOS_ADVERTISE_IP"
     --env=MESOS_ADVERTISE_PORT=5050
     --env=MESOS_CLUSTER=west
@@ -65,6 +66,7 @@ service=mesos-master
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=5050
 networks=(default)
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=registry.west.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d

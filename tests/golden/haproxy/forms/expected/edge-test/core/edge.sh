@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":18000:18000/tcp
     --publish="$address":18443:18443/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
@@ -50,6 +51,7 @@ service=edge
 hosts=(edge1)
 ready_port=18000
 networks=(default)
+is_isolated=yes
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.routes haproxy/edge.apps haproxy/edge.settings)

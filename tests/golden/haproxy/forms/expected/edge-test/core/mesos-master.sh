@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":15050:5050/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
@@ -50,6 +51,7 @@ service=mesos-master
 hosts=(m1 m2 m3)
 ready_port=15050
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":18001:18001/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/data/plain,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
@@ -49,6 +50,7 @@ service=plain
 hosts=(edge1)
 ready_port=18001
 networks=(default)
+is_isolated=yes
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/plain.cfg haproxy/plain.map haproxy/plain.routes haproxy/plain.apps)

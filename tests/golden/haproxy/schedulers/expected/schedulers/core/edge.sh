@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":80:80/tcp
     --publish="$address":10000:10000/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
@@ -52,6 +53,7 @@ service=edge
 hosts=(ops1 ops2)
 ready_port=80
 networks=(default)
+is_isolated=yes
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.routes haproxy/edge.apps)

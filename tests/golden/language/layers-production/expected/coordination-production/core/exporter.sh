@@ -25,6 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
+    --label=org.herdc.isolated=true
     --env=TARGETS='zk1:2181,zk2:2181,zk3:2181,zk4:2181,zk5:2181'
     --entrypoint=cat
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/exporter,target=/etc/hosts'
@@ -51,6 +52,7 @@ at_host() {
 service=exporter
 hosts=(zk1 zk2)
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

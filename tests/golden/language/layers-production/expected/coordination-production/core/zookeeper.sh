@@ -28,6 +28,7 @@ definition() {
     --publish="$address":2181:2181/tcp
     --publish="$address":3888:3888/tcp
     --publish="$address":2888:2888/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/disk/ssd/zookeeper/data,target=/data'
     --mount='type=bind,source=/disk/nvme/zookeeper/log,target=/data-log'
     --env=HOSTNAME="$env_HOSTNAME"
@@ -67,6 +68,7 @@ service=zookeeper
 hosts=(zk1 zk2 zk3 zk4 zk5)
 ready_port=2181
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -28,6 +28,7 @@ definition() {
     --publish="$address":12181:12181/tcp
     --publish="$address":3888:3888/tcp
     --publish="$address":2888:2888/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/srv/zk,target=/data'
     --mount='type=bind,source=/disk/nvme/zookeeper/log,target=/data-log'
     --env=HOSTNAME="$env_HOSTNAME"
@@ -62,6 +63,7 @@ service=zookeeper
 hosts=(stage-zk1 stage-zk2 stage-zk3)
 ready_port=12181
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -25,6 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
     registry.example.com:5000/debian:7282ae242cfb169e6fc79928561dbdcb
   )
@@ -44,6 +45,7 @@ at_host() {
 service=masters
 hosts=(ops1)
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":8080:8080/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/east-marathon,target=/etc/hosts'
     registry.example.com:5000/debian:7282ae242cfb169e6fc79928561dbdcb
   )
@@ -50,6 +51,7 @@ service=east-marathon
 hosts=(east1 east2 east3)
 ready_port=8080
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

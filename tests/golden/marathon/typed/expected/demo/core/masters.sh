@@ -25,6 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
@@ -44,6 +45,7 @@ at_host() {
 service=masters
 hosts=(ops1)
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -27,6 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":18080:8080/tcp
     --publish="$address":15101:15101/tcp
+    --label=org.herdc.isolated=true
     --env=MARATHON_ENABLE_FEATURES=secrets
     --env=MARATHON_PLUGIN_CONF=/etc/marathon/plugins.json
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
@@ -56,6 +57,7 @@ service=marathon
 hosts=(ops1 ops2 ops3)
 ready_port=18080
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -28,6 +28,7 @@ definition() {
     --publish="$address":2181:2181/tcp
     --publish="$address":3888:3888/tcp
     --publish="$address":2888:2888/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/disk/data,target=/data'
     --mount='type=bind,source=/disk/log,target=/data-log'
     --env=HOSTNAME="$env_HOSTNAME"
@@ -61,6 +62,7 @@ service=zookeeper
 hosts=(ops1 ops2 ops3)
 ready_port=2181
 networks=(default)
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=farm.invalid/zookeeper:4802c221f8c4123409192d019aa2158d

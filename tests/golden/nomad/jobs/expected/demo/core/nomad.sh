@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":4646:4646/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/nomad,target=/etc/hosts'
     demo.invalid/debian:7282ae242cfb169e6fc79928561dbdcb
   )
@@ -46,6 +47,7 @@ service=nomad
 hosts=(ops1)
 ready_port=4646
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":5050:5050/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/master,target=/etc/hosts'
     registry.example.com:5000/debian:7282ae242cfb169e6fc79928561dbdcb
   )
@@ -50,6 +51,7 @@ service=master
 hosts=(ops1 ops2 ops3)
 ready_port=5050
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

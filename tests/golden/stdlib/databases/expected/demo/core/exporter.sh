@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":9141:9141/tcp
+    --label=org.herdc.isolated=true
     --env=TARGETS='ops1:2181,ops2:2181,ops3:2181'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/exporter,target=/etc/hosts'
     registry.example.com:5000/zookeeper-exporter:558b097e66499fd086b18f3a05030446
@@ -50,6 +51,7 @@ service=exporter
 hosts=(ops1 ops2)
 ready_port=9141
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -28,6 +28,7 @@ definition() {
     --publish="$address":2181:2181/tcp
     --publish="$address":3888:3888/tcp
     --publish="$address":2888:2888/tcp
+    --label=org.herdc.isolated=true
     --env=HOSTNAME="$env_HOSTNAME"
     --env=HOSTS='1@ops1,2@ops2,3@ops3'
     --env=PORT_CLIENT=2181
@@ -59,6 +60,7 @@ service=zookeeper
 hosts=(ops1 ops2 ops3)
 ready_port=2181
 networks=(default)
+is_isolated=yes
 
 # The program that must approve each replacement of a running container.
 gate_image=registry.example.com:5000/zookeeper:4802c221f8c4123409192d019aa2158d

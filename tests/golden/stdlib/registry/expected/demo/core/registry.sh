@@ -26,6 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":5000:5000/tcp
+    --label=org.herdc.isolated=true
     --mount='type=bind,source=/disk/registry,target=/data'
     --env=GOMAXPROCS=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/registry,target=/etc/hosts'
@@ -48,6 +49,7 @@ service=registry
 hosts=(ops1)
 ready_port=5000
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

@@ -25,6 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
+    --label=org.herdc.isolated=true
     --env=IMAGES=ops1:5000
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/tool,target=/etc/hosts'
     ops1:5000/debian:7282ae242cfb169e6fc79928561dbdcb
@@ -49,6 +50,7 @@ at_host() {
 service=tool
 hosts=(ops1 ops2)
 networks=(default)
+is_isolated=yes
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {

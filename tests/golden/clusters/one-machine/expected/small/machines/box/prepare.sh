@@ -10,6 +10,7 @@ import prepare/main
 group=box
 declared_architecture=amd64
 boot_unit=herd-small-box.service
+is_isolated=yes
 directories=(
 )
 

@@ -10,6 +10,7 @@ import prepare/main
 group=core
 declared_architecture=amd64
 boot_unit=herd-demo-core.service
+is_isolated=yes
 directories=(
 )
 

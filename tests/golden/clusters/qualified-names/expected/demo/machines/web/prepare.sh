@@ -10,6 +10,7 @@ import prepare/main
 group=web
 declared_architecture=amd64
 boot_unit=herd-demo-web.service
+is_isolated=yes
 directories=(
 )
 

@@ -9,6 +9,7 @@ import prepare/main
 
 group=cattle
 declared_architecture=amd64
+is_isolated=yes
 directories=(
 )
 

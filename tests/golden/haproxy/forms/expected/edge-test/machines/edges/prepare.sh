@@ -10,6 +10,7 @@ import prepare/main
 group=edges
 declared_architecture=amd64
 boot_unit=herd-edge-test-edges.service
+is_isolated=yes
 directories=(
 )
 

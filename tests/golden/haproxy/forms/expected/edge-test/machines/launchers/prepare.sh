@@ -10,6 +10,7 @@ import prepare/main
 group=launchers
 declared_architecture=amd64
 boot_unit=herd-edge-test-launchers.service
+is_isolated=yes
 directories=(
 )
 

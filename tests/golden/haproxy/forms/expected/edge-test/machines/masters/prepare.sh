@@ -10,6 +10,7 @@ import prepare/main
 group=masters
 declared_architecture=amd64
 boot_unit=herd-edge-test-masters.service
+is_isolated=yes
 directories=(
 )
 

@@ -10,6 +10,7 @@ import prepare/main
 group=zk
 declared_architecture=amd64
 boot_unit=herd-coordination-staging-zk.service
+is_isolated=yes
 directories=(
 )
 

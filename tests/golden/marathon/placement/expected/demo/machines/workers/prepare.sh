@@ -9,6 +9,7 @@ import prepare/main
 
 group=workers
 declared_architecture=amd64
+is_isolated=yes
 directories=(
 )
 

@@ -10,6 +10,7 @@ import prepare/main
 group=east-ops
 declared_architecture=amd64
 boot_unit=herd-demo-east-ops.service
+is_isolated=yes
 directories=(
 )
 

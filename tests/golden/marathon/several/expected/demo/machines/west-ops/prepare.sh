@@ -10,6 +10,7 @@ import prepare/main
 group=west-ops
 declared_architecture=amd64
 boot_unit=herd-demo-west-ops.service
+is_isolated=yes
 directories=(
 )
 

@@ -10,6 +10,7 @@ import prepare/main
 group=ops
 declared_architecture=amd64
 boot_unit=herd-demo-ops.service
+is_isolated=yes
 directories=(
 )
 
