@@ -489,6 +489,8 @@ EvalResult evaluate_call(Evaluator& ev, const ast::Call& call, Span span, const 
   if (name == "template") return evaluate_template(ev, call, frame);
   if (name == "artifact") return evaluate_artifact(ev, call.arguments[0], span, frame);
 
+  auto* dependencies = ev.context().dependencies;
+  const auto earlier_reads = dependencies == nullptr ? 0 : std::ssize(dependencies->reads);
   List arguments;
   for (const auto& argument : call.arguments) {
     auto value = evaluate(ev, argument, frame);
@@ -496,6 +498,11 @@ EvalResult evaluate_call(Evaluator& ev, const ast::Call& call, Span span, const 
     if (value) arguments.push_back(std::move(*value));
   }
   if (arguments.size() != call.arguments.size()) return std::nullopt;
+  if (dependencies != nullptr && (name == "count" || name == "quorum")) {  // a number is no address
+    auto& reads = dependencies->reads;
+    const auto uses_address = [](const Read& read) { return read.port.has_value(); };
+    reads.erase(std::remove_if(reads.begin() + earlier_reads, reads.end(), uses_address), reads.end());
+  }
   const auto builtin = std::ranges::find(builtins, name, &Builtin::name);
   HERDC_ASSERT(builtin != builtins.end(), "each function signature has an implementation");
   auto value = builtin->apply({ev, frame, call, span, arguments});
