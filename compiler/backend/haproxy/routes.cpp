@@ -95,8 +95,7 @@ void build_access(RouteBuilder& builder) {
   const auto networks = builder.source.allow_from();
   if (networks && networks.empty()) {
     builder.sink.report(catalog::empty_proxy_list, networks.span(), "allow_from")
-        .with_hint("list the allowed networks; without `allow_from`, the route is open to all clients")
-        .with_fix(diagnostics::removal_fix(networks.span()));
+        .with_hint("list the allowed networks; without `allow_from`, the route is open to all clients");
   }
   const auto& tls = builder.proxy.tls;
   route.https_redirect = tls && route.has_host() && builder.source.https_redirect().value_or(tls->redirect);
