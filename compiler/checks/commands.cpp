@@ -15,6 +15,7 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::checks {
 namespace {
@@ -113,6 +114,17 @@ bool is_secret_variable(const Model& model, Workload workload, std::string_view 
   return value && (!model::secrets_in(model, value).empty() || dockerfile::looks_like_secret(name, "word"));
 }
 
+/// Returns whether a value has several commands, unlike a connection string such as "Host=db; User Id=app".
+bool is_script(std::string_view text) {
+  const auto is_setting = [](std::string_view part) {
+    const auto is_in_key = [](char c) { return is_letter(c) || c == ' '; };
+    const auto equals = part.find('=');
+    return equals != part.npos && std::ranges::all_of(part.substr(0, equals), is_in_key);
+  };
+  const auto parts = split(text, "; ");
+  return text.find('\n') != text.npos || (parts.size() > 1 && !std::ranges::all_of(parts, is_setting));
+}
+
 /// Returns whether the program of `workload` receives `written` unchanged, in an argument or a variable. A
 /// variable with several commands is a script, which the program may pass to a shell.
 bool receives_literally(const Model& model, Workload workload, std::string_view written) {
@@ -120,8 +132,7 @@ bool receives_literally(const Model& model, Workload workload, std::string_view 
     return string.text.find(written) != std::string::npos;
   };
   const auto is_plain_variable = [&](const ProcessString& string) {
-    return has_it(string) && env_var(workload, string.name) && string.text.find("; ") == std::string::npos &&
-           string.text.find('\n') == std::string::npos;
+    return has_it(string) && env_var(workload, string.name) && !is_script(string.text);
   };
   return std::ranges::any_of(process_strings(workload), is_plain_variable) ||
          std::ranges::any_of(literal_arguments(model, workload), has_it);

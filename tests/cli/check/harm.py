@@ -239,6 +239,7 @@ class Values(Harm):
             "HERD4162",
             service(DEBIAN, 'env { SECRET_KEY = "${session-key}" }'),
             service(DEBIAN, 'env { GREETING = "{{ password }}" }'),
+            service(DEBIAN, 'env { DB = "Host=db; User Id=app; Password=${password}" }'),
             service(DEBIAN, 'args = ["sh", "-c", "serve ${session-key}"]'),
             let + 'let text = "${greeting}"\n' + service(DEBIAN, 'args = ["echo", text]'))
         self.assert_warned(
