@@ -43,7 +43,7 @@ class Limits(Plan):
 
         self.assertEqual(reasons("128MiB", "256MiB"), ["memory"])
         added = reasons("on = ops }", 'on = ops, ports { http = 80 }, health { path = "/" } }')
-        self.assertEqual([name for name in added if not name.startswith("health.")], ["publish"])
+        self.assertEqual([name for name in added if not name.startswith("health.")], ["allow_from http", "publish"])
         self.assertEqual(reasons('path = "/"', 'path = "/up"'), ["health.path"])
 
     def test_cpus(self):
