@@ -101,9 +101,11 @@ TEST_CASE("agents offer ports 31000 to 32000 by default") {
   CHECK_FALSE(with_flag("resources", test::text("cpus:8")).offers_port(4400));
   CHECK(with_flag("resources", test::text("cpus(*):8;ports(*):[31000-32000, 4400-4400]")).offers_port(4400));
   CHECK_FALSE(with_flag("resources", test::text("ports:[4400-4400]")).offers_port(31000));
+  const auto json = test::text(R"([{"name": "ports", "ranges": {"range": [{"begin": 4400, "end": 4400}]}}])");
+  CHECK(with_flag("resources", json).offers_port(4400));
+  CHECK_FALSE(with_flag("resources", json).offers_port(31000));
   // If the ports are unknown, any port is assumed to be offered.
   CHECK(with_flag("resources", test::text("file:///etc/resources")).offers_port(4400));
-  CHECK(with_flag("resources", test::text("[{\"name\": \"ports\"}]")).offers_port(4400));
   CHECK(AgentSummary{}.offers_port(1));
 }
 
