@@ -181,7 +181,8 @@ class Golden {
     }
   }
 
-  /// Lists only the folders of the runtime in `embedded_`. tests/cli/build/linked_runtime.py checks their contents.
+  /// Lists only the folders of the runtime in `embedded_`. tests/cli/build/linked_runtime.py checks their
+  /// contents.
   void list_runtime(const artifact::Tree& tree) {
     std::set<std::string> folders;
     for (const auto& [path, artifact] : tree.artifacts) {

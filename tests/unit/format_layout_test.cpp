@@ -1,7 +1,8 @@
 #include "compiler/frontend/format/format.h"
 #include "tests/unit/catch.h"
 
-/// The layout rules are tested in tests/cli/fmt/cases. These are the cases that need more than a pair of files.
+/// The layout rules are tested in tests/cli/fmt/cases. These are the cases that need more than a pair of
+/// files.
 namespace herdc::format {
 namespace {
 
