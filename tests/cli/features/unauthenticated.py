@@ -3,6 +3,7 @@
 light/closed-ports tests what the kernel and HAProxy do with these settings.
 """
 import re
+import resource
 
 from herdc import Case, main
 
@@ -104,6 +105,22 @@ class Tasks(Project):
           env { SHOP = shop.ports.http.endpoint, WRITTEN = "\\(edge.hosts[0]):10000" }
         }""")
         self.assertEqual(self.shared("cattle"), [])
+
+    def test_an_address_with_the_number_of_a_guarded_port_does_not_slow_the_compiler(self):
+        def cpu_seconds(port):
+            self.write("cluster.herd", HEAD + f"""
+              app site for i in 1..2000 from task {{
+                name = "site\\(i)", ports {{ http = 80 }}, env {{ API = "http://elsewhere.org:{port}" }}
+              }}
+              proxy edge {{
+                on = ops
+                route for key, one in site {{ host = "\\(one.name).example.com", to = one.ports.http }}
+              }}""")
+            before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+            self.assert_code(self.herdc("check"), 0)
+            return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+
+        self.assertLess(cpu_seconds(8080), 3 * cpu_seconds(8081))
 
 
 class Routes(Project):

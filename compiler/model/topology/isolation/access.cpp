@@ -322,7 +322,10 @@ class MatrixBuilder {
   /// Grants a listener of each proxy that has a route for `host`. One for HTTP may redirect to HTTPS.
   void grant_routes(const std::string& host, std::int64_t number, Span span) {
     for (const auto proxy : model::all<model::ProxyView>(model_)) {
-      if (!is_name_of_proxy(model_, proxy, host)) continue;
+      // The number comes first, because the test of the name reads all routes.
+      const bool has_listener =
+          proxy.port() == number || result_.destinations.contains(fmt::format("{}:{}", proxy->name, number));
+      if (!has_listener || !is_name_of_proxy(model_, proxy, host)) continue;
       const auto https = proxy.port() == number ? proxy.tls().port().value_or(number) : number;
       grant_ports(model_.id_of(proxy), span,
                   [&](PortView port) { return port.listen() == number || port.listen() == https; });
