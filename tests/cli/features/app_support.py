@@ -125,12 +125,13 @@ external = { provider = "dvdi", name = "data", size = 2, shared = true
                             pool='flags { containerizers = "docker" }')
         self.assert_refused(6223, "`docker/runtime`", MESOS, pool='flags { isolation = ["filesystem/linux"] }')
         self.assert_refused(6223, "`launcher`", MESOS, pool='flags { launcher = "posix" }')
-        self.assert_refused(6223, "network_cni_config_dir", 'marathon { container = { type = "MESOS" } }')
+        bridged = 'allow HERD4237 because "a test", '
+        self.assert_refused(6223, "network_cni_config_dir", bridged + 'marathon { container = { type = "MESOS" } }')
         self.assert_refused(6223, "docker/volume", f"{MESOS}, {MOUNT}", marathon=EXTERNAL,
                             more='volume data { external = "rexray" }')
         self.assert_refused(6223, "gpu/nvidia", MESOS + ", gpus = 1",
                             marathon='args = ["--enable_features", "gpu_resources"]')
-        self.compile('containerizer = "mesos"',
+        self.compile(bridged + 'containerizer = "mesos"',
                      pool='flags { network_cni_config_dir = "/etc/cni", network_cni_plugins_dir = "/opt/cni" }')
 
     def test_marathon_must_support_the_app(self):

@@ -97,7 +97,16 @@ class Tasks(Project):
 
     def test_a_task_that_looks_like_its_agent_opens_nothing(self):
         self.build("""app framework from task { network = "host", env { MASTER = masters.zk } }
+          app raw from task { marathon { networks = [{ mode = "host" }] }, env { MASTER = masters.zk } }
           app script { cmd = "exec framework", memory = 64MiB, cpus = 1, env { MASTER = masters.zk } }""")
+        self.assertEqual(self.shared("cattle"), [])
+
+    def test_an_executor_on_a_bridge_needs_its_agent(self):
+        app = f'app render from task {{ containerizer = "mesos", {ON_TOOLS}, allow HERD6223 because "a test" }}\n'
+        self.write("cluster.herd", HEAD + app)
+        self.assertIn("error[HERD4237]", self.herdc("check").err)
+        self.build(app.replace("containerizer", ALLOW + ", containerizer"))
+        self.assertEqual(self.shared("tools"), ["(agents):5051"])
         self.assertEqual(self.shared("cattle"), [])
 
     def test_the_address_of_another_app_opens_nothing(self):

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ensemble.h"
@@ -71,6 +72,9 @@ bool is_part_of_mesos(ServiceView service) {
 bool has_bridged_tasks(const model::Declaration& workload) {
   if (const auto job = model::as<model::JobView>(workload)) return job.image() && job.network() != "host";
   const model::AppView app(workload);
+  if (const auto networks = app.marathon()["networks"].as_list(); !app.network() && !networks.empty()) {
+    return networks.front().as_map()["mode"].as_string() != "host";
+  }
   return app.image() && app.network() != "host";
 }
 
@@ -399,6 +403,12 @@ class MatrixBuilder {
     const auto job = model::as<model::JobView>(model_[id]);
     const auto image = job ? job.image() : model::Workload(model_[id]).image();
     add_references(id, model::image_lineage(model_, image.value_or({})));
+
+    // The Mesos containerizer runs the executor on the task's network, from which it registers with the
+    // agent.
+    const auto app = model::as<model::AppView>(model_[id]);
+    if (!app || runs_in_docker(app) || !has_bridged_tasks(model_[id])) return;
+    for (const auto& name : agent_apis_) grant(name, containerizer_span(app));
   }
 
   void add_host_links(ServiceView client) {
