@@ -58,11 +58,12 @@ assert_equal "the answer of another service" stranger "$(answer ops120 stranger 
 assert_equal "the answer to a host" console "$(on ops120 curl -sm 5 "$console")"
 expect 0 workstation herdc exec --rm --host ops120 friend -- timeout 3 wget -qO- "http://$console/"
 
-log "neither does a container on another bridge"
+log "neither does a container on another bridge, even with the MAC address of the client"
+mac=$(on ops120 docker inspect --format '{{range .NetworkSettings.Networks}}{{.MacAddress}}{{end}}' friend)
 image=$(on ops120 docker inspect --format '{{.Image}}' stranger)
 on ops120 docker network create other >/dev/null
 for name in bridge other; do
-  on ops120 docker run --detach --init --name "on-$name" --network "$name" "$image" >/dev/null
+  on ops120 docker run --detach --init --name "on-$name" --network "$name" --mac-address "$mac" "$image" >/dev/null
   assert_equal "the answer on $name" none "$(answer ops120 "on-$name" "$console")"
   assert_equal "another answer on $name" stranger "$(answer ops120 "on-$name" "$network.100:8080")"
   on ops120 docker rm --force "on-$name" >/dev/null

@@ -2543,15 +2543,16 @@ print_guard_entry() {
     services=$chain # which every exemption suspends
     echo "-A $chain -j $chain-API"
   fi
-  # The name of a bridge does not show whether it has containers, or the host's own network card.
+  # The name of a bridge does not show whether it has containers, or the host's own network card. Only the cluster's
+  # bridges have identities: on any other, the MAC address of a service is forged.
   printf '%s\n' '-I PREROUTING -j HERD-ISO-NEW' \
     '-A HERD-ISO-NEW -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN' \
     '-A HERD-ISO-NEW -p tcp ! --syn -j RETURN' \
     "-A HERD-ISO-NEW -i br-herd-+ -j $services" \
     "-A HERD-ISO-NEW ! -i br-herd-+ -m physdev --physdev-in veth+ -j $chain-TASK" \
     "-A $chain-TASK -j $chain-API" \
-    "-A $chain-API -m mark --mark $allowed_mark/$allowed_mark -j RETURN" \
-    "-A $chain-API -m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN" \
+    "-A $chain-API -i br-herd-+ -m mark --mark $allowed_mark/$allowed_mark -j RETURN" \
+    "-A $chain-API -i br-herd-+ -m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN" \
     "-A $chain-API -m mark --mark $guarded_mark/$guarded_mark -g $chain-SHUT"
 }
 
