@@ -148,7 +148,7 @@ assert_equal "the cached address" "$mac" "$("${in_cleaner[@]}" ip neighbor show 
 
 log "the status reports lost rules, and a deployment restores them"
 on ops110 ebtables -t nat -F PREROUTING
-refused 'isolation: enforce' herdc status --limit ops110
+refused 'rules missing or changed' herdc status --limit ops110
 
 log "the probe equals the matrix during a rolling update, in which no request fails"
 change cluster.herd 'VERSION = "v1", DB' 'VERSION = "v2", DB'
