@@ -254,7 +254,7 @@ def conclude(run, answers):
             run.errors += explain(answer)
             continue
         done += [(name, host) for name in answer["done"]]
-        updated += [f"{name} on {host}" for name in answer["updated"]]
+        updated += [(host, name) for name in answer["updated"]]
         stopped += [f"{name} is stopped on {host}." for name in answer["stopped"]]
         run.notes += [*answer["messages"], *(f"warning: {line}" for line in answer["lesser_failures"])]
         failures += answer["failures"]
@@ -268,7 +268,8 @@ def conclude(run, answers):
     is_stopped = bool(run.errors)
     if is_stopped:
         run.errors += stopped
-        run.errors.append(f"This run has updated {', '.join(updated) or 'no service'}. To go back, revert the commit "
+        places = [f"{name} on {host}" for host, name in sorted(updated)]  # Ansible's order of the hosts varies
+        run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. To go back, revert the commit "
                           "and run the playbook.")
     elif failures:
         run.errors += [*failures, "All selected hosts have the new version, but the cluster is not healthy."]
