@@ -149,6 +149,8 @@ assert_equal "the cached address" "$mac" "$("${in_cleaner[@]}" ip neighbor show 
 log "the status reports lost rules, and a deployment restores them"
 on ops110 ebtables -t nat -F PREROUTING
 refused 'rules missing or changed' herdc status --limit ops110
+expect 0 workstation herdc deploy --dry-run --verbose --limit ops110 # the status shows only a host's first change
+assert_output 'isolation: enforce'
 
 log "the probe equals the matrix during a rolling update, in which no request fails"
 change cluster.herd 'VERSION = "v1", DB' 'VERSION = "v2", DB'
