@@ -220,7 +220,6 @@ Or install them yourself, and set HERDC_NO_PACKAGES=1. See docs/how-to/install.m
   for name in "${units[@]}"; do
     installed_unit "$name" || fresh_units+=("$name")
   done
-  forbid_services
   # Recommended packages would pull in a mail server on a minimal system.
   apt_get install -y --no-install-recommends "${chosen[@]}"
   # deb-systemd-helper works without a running systemd, but only if it appears to be called by a maintainer script.
@@ -231,15 +230,30 @@ Or install them yourself, and set HERDC_NO_PACKAGES=1. See docs/how-to/install.m
 
 installed_unit() { [[ -e /lib/systemd/system/$1 || -e /usr/lib/systemd/system/$1 ]]; }
 
-# Runs apt-get as root, and prints the end of its output only if it fails.
+# Services may start again between two attempts, because the other program that installs packages needs that.
+try_apt_get() {
+  local status=0
+  forbid_services
+  as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -q "$@" || status=$?
+  restore_services
+  return "$status"
+}
+
+# Runs apt-get as root, and prints the end of its output only if it fails. Waits while another program has a lock, as
+# after a boot; apt's own DPkg::Lock::Timeout does not cover `apt-get update`.
 apt_get() {
-  local log
+  local log minutes=15 start=$SECONDS is_waiting=false
   as_root true # reports a missing sudo before the output is redirected
   log=$(mktemp "${TMPDIR:-/tmp}/herdc-packages.XXXXXX")
-  if ! as_root env DEBIAN_FRONTEND=noninteractive apt-get -q "$@" >"$log" 2>&1; then
-    tail -n 30 "$log" >&2
-    fail "apt-get failed; the full log is in $log"
-  fi
+  until try_apt_get "$@" >"$log" 2>&1; do
+    if ((SECONDS - start > minutes * 60)) || ! grep -qE 'Could not get lock|locked by .*process' "$log"; then
+      tail -n 30 "$log" >&2
+      fail "apt-get failed; the full log is in $log"
+    fi
+    $is_waiting || printf 'packages: waiting for another package manager, for up to %d minutes\n' "$minutes"
+    is_waiting=true
+    sleep 5
+  done
   rm -f "$log"
 }
 

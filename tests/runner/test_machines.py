@@ -59,7 +59,7 @@ class Machine(unittest.TestCase):
 class Packages(Machine):
     def setUp(self):
         super().setUp()
-        for name in "bash", "chmod", "env", "grep", "mktemp", "rm", "tee", "true":
+        for name in "bash", "chmod", "env", "grep", "mktemp", "rm", "tail", "tee", "true":
             (self.root / "bin" / name).symlink_to(shutil.which(name))
         for name, script in FAKE_APT.items():
             self.add_program(name, script)
@@ -91,6 +91,24 @@ class Packages(Machine):
         self.assertNotIn("shfmt", self.requested())
         self.write("os-release", "ID=debian\nVERSION_ID=13\n")
         self.assertIn("no package shfmt", self.install("test", status=2))
+
+    def test_it_waits_for_the_lock_of_another_program_and_lets_that_start_services(self):
+        self.add_program("apt-get", """
+            [ -e /usr/sbin/policy-rc.d ] || exit 1
+            [ -e "$HOME/$2.locked" ] || { echo "$*" >>"$HOME/apt.log"; exit; }
+            echo "E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7 (apt-get)"
+            exit 100""")
+        self.add_program("sleep", """
+            [ ! -e /usr/sbin/policy-rc.d ] || exit 1
+            rm "$HOME/update.locked" 2>/dev/null || rm "$HOME/install.locked" """)
+        for command in "update", "install":
+            self.write(f"{command}.locked", "")
+        self.assertEqual(self.install("build").count("waiting for another package manager"), 2)
+        self.assertIn("g++", self.requested())
+
+    def test_another_error_of_apt_is_not_repeated(self):
+        self.add_program("apt-get", 'echo "E: No space left on device"; exit 100')
+        self.assertIn("No space left on device", self.install("build", status=2, TMPDIR=self.root))
 
     def test_a_system_without_apt_is_pointed_to_conda_forge(self):
         (self.root / "bin/apt-get").unlink()
