@@ -43,7 +43,8 @@ print_bridge_option() { docker network inspect --format "{{index .Options \"com.
 print_bridge_address() {
   local gateway
   gateway=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
-  if [[ -z $gateway ]]; then
+  if [[ $gateway != *[.:]* ]]; then # Docker 29 prints an empty address as `invalid IP`
+    gateway=''
     read -r _ _ _ gateway _ < <(ip -4 -o address show dev "$(print_bridge_option bridge.name)")
   fi
   [[ -n $gateway ]] && echo "${gateway%/*}"

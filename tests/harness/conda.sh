@@ -3,7 +3,7 @@
 # conda-forge into the tests' cache, or into the user's own cache if that one is not writable.
 #
 #   conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig |
-#            coredns | docker-compose | act | gitea | check-jsonschema | ansible-newest
+#            coredns | docker-compose | act | gitea | check-jsonschema | ansible-newest | docker-newest
 #
 # Exit status: 0 on success, 77 if neither the program nor micromamba is installed, and 2 for other errors.
 set -euo pipefail
@@ -18,6 +18,7 @@ case $program in
   zig) name=zig packages=(zig=0.15.2) ;;
   java8) name=java8 packages=(openjdk=8) ;;
   ansible-newest) name=ansible-2.20 packages=(ansible-core=2.20 python=3.14) ;;
+  docker-newest) name=docker-29 packages=(docker-cli=29.5.2) ;;
   act) name=act packages=(act=0.2.87) ;;
   gitea) name=gitea packages=(gitea=1.25.5) ;;
   etcd | coredns | actionlint | rclone | docker-compose | check-jsonschema) name=$program packages=("$program") ;;

@@ -91,6 +91,7 @@ check_client() { # RULE CODE STATUS TEXT
     :                   | docker_version() { false; }; wait_for_docker | 1 | not responding after 60 attempts
     :                   | print_bridge_address              | 0 | 172.17.0.1
     echo; exit          | print_bridge_address              | 0 | 127.0.0.1
+    echo invalid IP; exit | print_bridge_address            | 0 | 127.0.0.1
 END
 }
 
