@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installing the Mesos package.
-import agent/log agent/values common/apt common/files common/messages mesos/differences mesos/values
+import agent/log agent/values common/apt common/files common/messages common/paths mesos/differences mesos/values
 
 # installed_version PACKAGE
 installed_version() {
@@ -133,6 +133,18 @@ require_pinned_package() {
   if [[ -n $package_name && -z $package_key$package_url ]]; then
     abort_without_pin
   fi
+}
+
+# Exits if this host needs the package, and runs a release of Debian that lacks its dependencies. A dry run exits too,
+# so that a deployment stops before it changes any host.
+require_release_of_package() {
+  local release
+  [[ -n $package_release ]] || return 0
+  # shellcheck source=/dev/null
+  release=$(source "$system_root/etc/os-release" && [[ ${ID-} == debian ]] && echo "${VERSION_CODENAME-}") || return 0
+  [[ $release != "$package_release" && $(installed_version "$package_name") != "$package_version" ]] || return 0
+  abort "$failed" "the package $package_name is for Debian $package_release, and cannot be installed on $release;" \
+    "reinstall this host with $package_release, or set \`package\` in \`slaves $pool\`"
 }
 
 install_package() {

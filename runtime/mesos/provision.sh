@@ -290,6 +290,7 @@ provision_main() {
   locate_store
   read_options "$@"
   require_pinned_package
+  require_release_of_package
   find_agent_host
   find_ip
   require_systemd

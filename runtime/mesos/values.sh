@@ -7,5 +7,5 @@ flags=()
 draining=()
 deployed_attribute='' apps_require_attribute=''
 password_secret='' api_login_secret=''
-package_source='' package_key=''
+package_release='' package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()

@@ -42,6 +42,7 @@ struct Package {
   std::vector<std::string> components;
   std::string name;
   std::string version;
+  std::string release = {};  ///< the only release of Debian that has its dependencies, if that is known
   std::string url = {};
   std::string sha256 = {};
   std::string key_file = {};  ///< relative to the pool's generated directory

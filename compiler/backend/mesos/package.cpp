@@ -165,7 +165,12 @@ std::optional<Package> read_package(const model::Model& model, model::SlavesView
     package.sha256 = pin->digest.substr(pin->digest.find(':') + 1);
   }
   check_source(package, source, sink);
-  if (package.name == clusterd_package) check_clusterd_targets(targets_of(model), pool, sink);
+  if (package.name == clusterd_package) {
+    // It depends on libcurl4-nss-dev, which Debian 13 has dropped. Source: ClusterD 1.11.0-0.9.0,
+    // CMakeLists.txt.
+    if (package.suite == "bookworm") package.release = package.suite;
+    check_clusterd_targets(targets_of(model), pool, sink);
+  }
   return package;
 }
 

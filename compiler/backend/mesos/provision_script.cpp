@@ -68,6 +68,7 @@ void add_package(artifact::Lines& lines, const AgentPool& agents) {
   const auto source = package.repository + " " + package.suite + " " + join(package.components, " ");
   lines.add("package_name=" + literal(package.name), package.span);
   lines.add("package_version=" + literal(package.version), package.span);
+  lines.add("package_release=" + literal(package.release), package.span);
   lines.add("package_source=" + literal(package.key != nullptr ? source : ""), package.span);
   lines.add("package_url=" + literal(package.url), package.span);
   lines.add("package_sha256=" + literal(package.sha256), package.span);

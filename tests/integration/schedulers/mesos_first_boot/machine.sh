@@ -14,6 +14,7 @@ set_up_host() {
   local tool
   mkdir -p "$STATE" /tmp/bin /run/systemd/system "$WORK/$step"
   for tool in systemctl apt-get apt-mark dpkg-query curl; do ln -s "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
+  printf '%s\n' ID=debian VERSION_CODENAME=bookworm >/etc/os-release # the release of the agents' package
   ln -s "$WORK/herdc" /tmp/bin/
   # shellcheck disable=SC2016 # the stub expands it
   printf '%s\n' '#!/bin/bash' 'exec sh -c "${*: -1}"' >/tmp/bin/ssh

@@ -14,6 +14,15 @@ clusterd() {
   touch /sys/fs/cgroup/cgroup.controllers
   provision 1 unpinned
   assert_output 'herd.lock does not pin package aventer-mesos'
+  set_release trixie
+  provision 1 clusterd --dry-run --json
+  assert_output 'is for Debian bookworm, and cannot be installed on trixie'
+  provision 1 clusterd
+  calls ''
+  [[ ! -e /etc/herd ]] || fail "a refused agent was changed"
+  set_release noble ubuntu
+  provision 0 clusterd --dry-run
+  set_release bookworm
   provision 1 tampered
   assert_output 'does not match its checksum'
   [[ ! -s $STATE/installed ]] || fail "a package with another checksum was installed"
@@ -30,6 +39,7 @@ start mesos-agent"
   # After a reboot, the unit creates the root cgroup before the agent starts.
   sed -n 's/^ExecStartPre=//p' /etc/systemd/system/mesos-agent.service.d/herd.conf | sh
   [[ $(</sys/fs/cgroup/mesos/cgroup.subtree_control) == '+cpu +memory' ]] || fail "the root cgroup has no controllers"
+  set_release trixie # an upgrade of the host has kept the package
   provision 0 clusterd
   calls ''
 

@@ -25,7 +25,10 @@ new_machine() {
   local tool
   for tool in systemctl apt-get apt-mark dpkg-query curl; do ln -sf "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
   PATH=/tmp/bin:/usr/sbin:/usr/bin:/sbin:/bin
+  set_release bookworm
 }
+
+set_release() { printf '%s\n' "ID=${2:-debian}" "VERSION_CODENAME=$1" >/etc/os-release; } # CODENAME [ID]
 
 # provision STATUS VARIANT OPTION…
 provision() {
