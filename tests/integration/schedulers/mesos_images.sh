@@ -103,6 +103,13 @@ for login in password admin: :password admin:p:w two:password; do
   assert_output 'mesos-master: ' /usr/local/sbin/api
 done
 
+log "the master gets more than the 1,024 descriptors of Docker 29"
+printf '#!/bin/sh\nulimit -Sn\n' | install -D /dev/stdin "$WORK/limit/mesos-master"
+expect 0 "$docker" run --rm --network none --volume "$WORK/workdir:/workdir" --volume "$WORK/limit:/usr/local/sbin" \
+  --env=MESOS_{ZK=zk://zk:2181/mesos,QUORUM=1,WORK_DIR=/workdir,ADVERTISE_IP=10.0.0.1,HOSTNAME=ops1} \
+  --ulimit nofile=1024:4096 "$(image master)"
+assert_output 4096
+
 log "a master is the leader if /redirect names it"
 port=$(free_port)
 # Source: ClusterD 1.11.0-0.9.0, `Master::Http::redirect`.
@@ -192,4 +199,17 @@ chronos || fail "$(<"$WORK/out")"
 has "arguments: -jar /chronos/chronos.jar $flags --cluster_name two words --reconciliation_interval 1"
 settings+=(SETTING_http_credentials=password)
 if chronos || ! grep -q 'must be user:password' "$WORK/out"; then fail "Chronos has started: $(<"$WORK/out")"; fi
+
+log "Chronos lowers the billion descriptors of Debian 13, and keeps a limit that its Java can handle"
+unset 'settings[-1]'
+# A test may not raise its hard limit, so a function stands in for the builtin.
+start_with_limit() {
+  "$docker" run --rm --network container:agent "${settings[@]/#/--env=}" \
+    --env "BASH_FUNC_ulimit%%=() { if [[ \$1 == -Hn ]]; then echo $1; else echo \"ulimit \$*\"; fi; }" \
+    "$(image cron)" >"$WORK/out"
+}
+start_with_limit 1073741816
+has 'ulimit -n 65536'
+start_with_limit 1048576
+! grep -q '^ulimit' "$WORK/out" || fail "a limit that works was changed"
 log passed
