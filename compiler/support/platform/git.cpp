@@ -345,7 +345,13 @@ Result<std::string> fetch_tag(const std::string& url, const std::string& tag,
   const auto git = [&](const std::vector<std::string>& words) {
     return run_git_client(directory, words, environment);
   };
-  auto result = git({"init", "--quiet", "--template="});
+  const auto tags = list_tags(url, environment);
+  if (!tags) return tags.failure();
+  if (!tags->contains(tag)) return Failure{"the repository has no such tag"};
+  // Git fetches only between repositories that have the same hash algorithm.
+  constexpr std::size_t sha256_digits = 64;
+  const std::string algorithm = tags->at(tag).size() == sha256_digits ? "sha256" : "sha1";
+  auto result = git({"init", "--quiet", "--template=", "--object-format=" + algorithm});
   if (result.exit_code == 0) {
     result = git({"-c", "fetch.fsckObjects=true", "fetch", "--quiet", "--depth=1", "--no-recurse-submodules",
                   "--", url, "refs/tags/" + tag});

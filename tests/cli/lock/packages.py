@@ -218,6 +218,15 @@ class GitPackages(Case):
         self.assert_code(result, 2)
         self.assertIn(reason, result.err)
 
+    def test_either_hash_algorithm_is_fetched_whatever_the_default_is(self):
+        self.assert_code(self.herdc("lock", GIT_DEFAULT_HASH="sha256"), 3)
+        shutil.rmtree(self.upstream / ".git")
+        self.git("init", "--quiet", "--object-format=sha256")
+        self.release("v2.0", "two")
+        self.use("v2.0")
+        self.fetch_and_accept()
+        self.assert_builds("two")
+
     def test_lock_vendors_it_and_the_build_is_offline(self):
         self.assert_one(self.herdc("check"), "HERD2007")
         self.fetch_and_accept()
