@@ -32,15 +32,29 @@ struct Registries {
   Environment& environment;
 };
 
+/// Returns whether a message has one of the codes with which a registry refuses a client.
+bool is_refusal(std::string_view message) {
+  return message.find("unauthorized") != std::string_view::npos ||
+         message.find("denied:") != std::string_view::npos ||
+         message.find("authentication required") != std::string_view::npos;
+}
+
 /// Runs `skopeo COMMAND docker://REFERENCE`.
 Result<std::string> run_skopeo(std::vector<std::string> command, const std::string& reference,
                                const Registries& registries) {
-  std::ranges::move(registries.logins.skopeo_options(reference), std::back_inserter(command));
+  const auto login = registries.logins.skopeo_options(reference);
+  command.insert(command.end(), login.begin(), login.end());
   command.push_back("docker://" + reference);
   auto answer = registries.environment.run(command);
   if (answer.exit_code == 127) return Failure{missing_skopeo};
-  if (answer.exit_code != 0) return Failure{skopeo_message(answer.errors)};
-  return std::move(answer.output);
+  if (answer.exit_code == 0) return std::move(answer.output);
+  auto message = skopeo_message(answer.errors);
+  if (login.empty() && is_refusal(message)) {
+    message +=
+        "; if the image is private, give the cluster a `login` for its registry: skopeo cannot read the "
+        "`credsStore` of `docker login`";
+  }
+  return Failure{message};
 }
 
 /// Resolves a tag to its digest, which for a multi-platform image is that of the index. Hashes the raw
@@ -220,7 +234,7 @@ std::string skopeo_message(std::string_view log) {
   const auto at = log.rfind(label);
   const auto line = at == std::string_view::npos ? log : log.substr(at + label.size());
   const auto text = json::parse(line);
-  return text && text->text() != nullptr ? *text->text() : std::string(line);
+  return replace_all(trim(text && text->text() != nullptr ? *text->text() : line, "\n"), "\n", " ");
 }
 
 bool names_image(const std::string& written, const dockerfile::ImageName& name) {

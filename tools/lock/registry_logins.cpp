@@ -94,7 +94,7 @@ Status RegistryLogins::verify(const remote::Secrets& secrets) {
                                  registry, login.username, login.secret)};
     }
     environment_.err << fmt::format("herdc: warning: cannot check the `login` for {}: {}\n", registry,
-                                    printable(trim(skopeo_message(result.errors), "\n")));
+                                    printable(skopeo_message(result.errors)));
   }
   return success();
 }

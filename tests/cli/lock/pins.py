@@ -73,6 +73,14 @@ class Pins(Case):
     def generated(self, name):
         return (self.directory / "generated/demo" / name).read_text()
 
+    def test_only_a_refusal_advises_a_login(self):
+        self.dockerfile(f"FROM {TOOL}\n")
+        self.assertNotIn("`login`", self.run_lock(code=2).err)
+        self.write("bin/skopeo", "#!/bin/sh\ncat refusal >&2\nexit 1\n").chmod(0o755)
+        self.write("refusal", 'level=fatal msg="denied: no access\\nunauthorized: authentication required\\n"\n')
+        self.assertIn("denied: no access unauthorized: authentication required; if the image is private, give the "
+                      "cluster a `login`", self.run_lock(code=2).err)
+
 
 class Dockerfiles(Pins):
     def test_every_reference_is_pinned_under_its_normalized_name(self):
