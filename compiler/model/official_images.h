@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,8 +18,11 @@ struct DatabaseFacts {
   std::vector<std::string> init_env;  ///< Includes the names with `_FILE`.
   std::string data_path;              ///< May be empty.
   std::string data_variable;          ///< The same.
+  std::string data_option;            ///< The same.
+  std::vector<std::string> data_defaults;
   std::vector<Version> versions;
-  std::string password_change;  ///< May be empty.
+  std::map<std::string, std::string> tag_patterns;  ///< The `in_tag` of `versions`, by variable.
+  std::string password_change;                      ///< May be empty.
   std::vector<std::string> replica_words;
   bool may_be_cache = false;
 };

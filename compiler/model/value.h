@@ -82,7 +82,8 @@ struct Value {
   [[no_unique_address]] Data data;  // lets `position` use the variant's padding
   bool has_secrets = false;         ///< The string has placeholders; see secret_strings.h.
   bool is_unset_field = false;      ///< The `none` is the value of a field that is not set.
-  bool is_default = false;          ///< Lowering has added it to a record; see `View::is_set`.
+  bool is_default : 1 = false;      ///< Lowering has added it to a record; see `View::is_set`.
+  bool is_csv_cell : 1 = false;     ///< CSV has no types, so the field that receives the value decides.
   std::uint32_t position = 0;       ///< For a map entry, its index in source order.
   Span span;
   Span key;  ///< For a map entry, the span of its key.

@@ -50,6 +50,9 @@ int run_lock_built(const Options& options, Environment& environment);
 int run_init_ci(const Options& options, Environment& environment);
 /// Runs `herdc lock --outdated`.
 int run_lock_outdated(const Options& options, Environment& environment);
+
+/// Runs `herdc lock --release`.
+int run_lock_release(const Options& options, Environment& environment);
 /// Runs `herdc check --survive` for `options.file`.
 int run_survive(const Options& options, Environment& environment);
 

@@ -139,9 +139,10 @@ struct Options {
   bool diff = false;                           ///< fmt
   std::string directory = ".";                 ///< init
   std::vector<std::string> new_hosts;          ///< init, import
-  std::string ci;                              ///< init: "github", "gitlab" or ""
+  std::string ci;                              ///< init: a CI system, or ""
   std::vector<std::string> refresh;            ///< lock
   std::vector<std::string> unsigned_packages;  ///< lock
+  std::string release;                         ///< lock: an image with a tag or a digest
   std::vector<std::string> files = {default_entry};          ///< check: files and directories
   bool staged = false;                                       ///< check
   bool fix = false;                                          ///< check

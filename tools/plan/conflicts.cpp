@@ -137,7 +137,8 @@ class FixedValueCheck {
     const auto external = model::external_init_variables(model_, workload);
     const bool is_external = !now.site.empty() && external.contains(now.subject);
     if (!is_first(is_external ? now.site : workload.name + " " + now.subject)) return;
-    auto& error = sink_.report(catalog::init_variable_changed, now.span, now.subject, workload.name);
+    auto& error = sink_.report(catalog::init_variable_changed, now.span, now.subject, "has no effect on",
+                               workload.name);
     if (is_external) {
       const auto& [location, span] = external.at(now.subject);
       error

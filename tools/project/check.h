@@ -17,6 +17,7 @@ struct ProjectCheck {
   std::size_t suppressed = 0;
   /// The earlier revisions that some of `found` point into; see `check_commit`.
   std::vector<std::unique_ptr<CompiledProject>> baselines;
+  std::set<std::size_t> known = {};  ///< the indices of the warnings in `found` that the baseline has too
 };
 /// Compiles `project`. If it has environments and `settings` selects none, compiles each of them.
 /// Also reports conflicts between environments, unless `settings.last` stops the compilation early.

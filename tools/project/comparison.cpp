@@ -263,7 +263,9 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
   auto files = platform::open_revision(project.root, revision, notes, environment);
   if (!files) return files.failure();
   if ((*files)->status(project.entry).kind == FileKind::missing) {
-    if (auto renamed = platform::open_renamed(project.root, project.entry, revision, notes, environment)) {
+    auto found = platform::open_renamed(project.root, project.entry, revision, notes, environment);
+    if (!found) return found.failure();
+    if (auto& renamed = *found) {
       notes.push_back(fmt::format("{} was named {} in {}", project.entry, renamed->path, revision));
       return Project{project.root, base_name(renamed->path), std::move(renamed->files)};
     }

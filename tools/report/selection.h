@@ -16,6 +16,8 @@ struct Selection {
   std::optional<std::vector<std::string>> select;
   std::optional<std::vector<std::string>> ignore;
   std::optional<std::vector<std::string>> error_on;  ///< also accepts `warning` and `error`
+  /// `build-after-merge` in herd.toml: a job commits the generated files, so they lag behind the source.
+  bool builds_after_merge = false;
 };
 
 /// Merges two selections; lists set in `upper` take precedence.

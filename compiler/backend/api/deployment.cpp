@@ -627,6 +627,16 @@ std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::s
   return table;
 }
 
+bool has_route_to(const model::Model& model, const artifact::Tree& tree, const std::string& name) {
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
+    for (const auto& line : route_table_of(tree, proxy->name)) {
+      const auto words = split(line, " ");  // PATTERN BACKEND TARGET...
+      if (words.size() > 2 && std::count(words.begin() + 2, words.end(), name) > 0) return true;
+    }
+  }
+  return false;
+}
+
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
   return DeploymentBuilder(input, tree).build();
 }

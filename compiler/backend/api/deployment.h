@@ -208,6 +208,8 @@ struct Deployment {
   struct Url {
     std::string text;
     std::string host = {};  ///< set if `text` has the address of this one host
+    std::string proxy = {};
+    std::vector<Span> spans = {};  ///< of the values that `text` is made of
   };
 
   std::string name;                 ///< of the generated directory: "shop-staging"
@@ -251,6 +253,9 @@ std::optional<Deployment::Secret> source_of(model::SecretView secret);
 /// Returns "PATTERN BACKEND TARGET..." for each pattern in a proxy's route table, or nothing if `tree` lacks
 /// the proxy.
 std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::string& proxy);
+
+/// Returns whether a proxy in `tree`, which was generated for `model`, has a route to a service or an app.
+bool has_route_to(const model::Model& model, const artifact::Tree& tree, const std::string& name);
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);

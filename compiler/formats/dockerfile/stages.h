@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,8 @@ struct StageInstruction {
   std::vector<Word> operands;
   std::vector<std::size_t> stages;  ///< The stages that the step copies or mounts files from.
   std::vector<SecretMount> secrets = {};
+  std::string destination = {};                       ///< Of COPY and ADD, expanded like `operands`.
+  std::map<std::string, std::string> variables = {};  ///< Those of ARG and ENV that a RUN mentions.
 };
 
 struct BuildStage {

@@ -24,15 +24,8 @@ class Renames {
   Entry follow(Entry entry) const;
 
  private:
-  void find_hosts();
-  void find_heir(const Entry& data);
-  void find_ensemble(const Entry& members);
-  /// Returns how well `candidate` explains where the `data` of a removed workload went; 0 is not at all.
-  int likeness(const Entry& data, const Entry& candidate) const;
-  /// Returns whether `added` is a new workload of the same kind and image as `removed`.
-  bool looks_like(const std::string& removed, const std::string& added) const;
+  class Finder;
 
-  const Ledger &before_, &after_;
   std::map<std::string, std::string> hosts_, workloads_;
   std::map<Entry, const Entry*> heirs_;  ///< for the data of removed workloads: the mount that succeeds it
 };

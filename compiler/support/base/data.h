@@ -60,7 +60,8 @@ Document parse_yaml(std::string_view text);
 /// Parses `text` as JSON, under the same conditions as `parse_yaml`.
 Document parse_json(std::string_view text);
 /// Parses `text` as CSV with a header row, under the same conditions. The root is a list with one map for
-/// each row. An empty cell is null, and an unquoted integer without leading zeros is a number.
+/// each row that is not empty. The header decides the separator. An empty cell is null, and an unquoted
+/// integer without leading zeros is a number.
 Document parse_csv(std::string_view text);
 
 }  // namespace herdc::data

@@ -40,8 +40,38 @@ std::optional<Decimal> Decimal::parse(std::string_view text) {
     value = value * 10 + (c - '0');
   }
   auto result = decimal(negative ? -value : value);
-  if (result) result->written_places_ = fraction.size();
+  if (result) result->written_places_ = static_cast<std::uint8_t>(fraction.size());
   return result;
+}
+
+std::optional<Decimal> Decimal::parse_scientific(std::string_view text) {
+  if (const auto plain = parse(text)) return plain;
+  if (text.size() > std::tuple_size_v<decltype(spelling_)>) return std::nullopt;
+  const auto mark = std::min(text.find_first_of("eE"), text.size());
+  auto power = mark == text.size() ? std::string_view("0") : text.substr(mark + 1);
+  if (power.starts_with('+') && !power.starts_with("+-")) power.remove_prefix(1);
+  const auto exponent = parse_integer(power);
+  const bool negative = text.starts_with('-');
+  std::string digits(text.substr(0, mark).substr(negative ? 1 : 0));
+  const auto point = std::min(digits.find('.'), digits.size());
+  if (!exponent || *exponent < -99 || *exponent > 99 || point == 0 || digits.ends_with('.')) {
+    return std::nullopt;
+  }
+  digits.erase(point, 1);
+  if (!std::ranges::all_of(digits, is_digit)) return std::nullopt;
+  Wide value = 0;
+  for (const char c : digits) value = value * 10 + (c - '0');
+  auto shift = *exponent + 6 - static_cast<std::int64_t>(digits.size() - point);
+  for (; shift < 0 && value % 10 == 0; ++shift) value /= 10;
+  for (; shift > 0 && narrow(value); --shift) value *= 10;
+  auto result = shift == 0 ? decimal(negative ? -value : value) : std::nullopt;
+  if (result) std::ranges::copy(text, result->spelling_.begin());
+  return result;
+}
+
+std::string Decimal::as_written() const {
+  if (spelling_.front() == '\0') return to_text();
+  return {spelling_.begin(), std::ranges::find(spelling_, '\0')};
 }
 
 std::string Decimal::to_text() const {
@@ -51,7 +81,7 @@ std::string Decimal::to_text() const {
       negative ? 0 - static_cast<std::uint64_t>(millionths_) : static_cast<std::uint64_t>(millionths_);
   auto fraction = std::to_string(scale + magnitude % scale);  // the leading 1 preserves leading zeros
   fraction.front() = '.';
-  fraction.erase(std::max(fraction.find_last_not_of('0'), written_places_) + 1);
+  fraction.erase(std::max<std::size_t>(fraction.find_last_not_of('0'), written_places_) + 1);
   return (negative ? "-" : "") + std::to_string(magnitude / scale) + fraction;
 }
 

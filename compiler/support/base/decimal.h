@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -22,6 +23,8 @@ class Decimal {
   static constexpr Decimal from_millionths(std::int64_t value) { return Decimal(value); }
   /// Parses a decimal such as "12" or "-3.25". Returns std::nullopt if it is malformed or not representable.
   static std::optional<Decimal> parse(std::string_view text);
+  /// Works like `parse`, but also accepts an exponent ("5e-1") and any zeros after the sixth decimal place.
+  static std::optional<Decimal> parse_scientific(std::string_view text);
 
   constexpr std::int64_t millionths() const { return millionths_; }
   constexpr bool is_integer() const { return millionths_ % scale == 0; }
@@ -30,6 +33,8 @@ class Decimal {
   /// Formats the value with the digits from which it was parsed, or else with as few as possible: "0.5" or
   /// "2".
   std::string to_text() const;
+  /// Works like `to_text`, but returns the exact input of `parse_scientific`, which may have an exponent.
+  std::string as_written() const;
 
   constexpr bool operator==(const Decimal& other) const { return millionths_ == other.millionths_; }
   constexpr auto operator<=>(const Decimal& other) const { return millionths_ <=> other.millionths_; }
@@ -37,7 +42,8 @@ class Decimal {
  private:
   constexpr explicit Decimal(std::int64_t millionths) : millionths_(millionths) {}
   std::int64_t millionths_ = 0;
-  std::size_t written_places_ = 0;
+  std::uint8_t written_places_ = 0;
+  std::array<char, 23> spelling_ = {};  ///< Padded with zeros; empty if `to_text` has the same result.
 };
 
 std::optional<Decimal> add(Decimal left, Decimal right);

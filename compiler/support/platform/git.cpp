@@ -453,30 +453,35 @@ std::map<std::string, bool> fixed_executable_bits(const std::string& directory, 
   return bits;
 }
 
-std::optional<RenamedFile> open_renamed(const std::string& directory, const std::string& path,
-                                        const std::string& revision, std::vector<std::string>& notes,
-                                        Environment& environment) {
+Result<std::optional<RenamedFile>> open_renamed(const std::string& directory, const std::string& path,
+                                                const std::string& revision, std::vector<std::string>& notes,
+                                                Environment& environment) {
   const auto repository = GitRepository::open(directory, environment);
-  if (!repository) return std::nullopt;
-  const auto git = [&](const std::vector<std::string>& words) { return (*repository)->run(words).output; };
+  if (!repository) return repository.failure();
   const auto id = find_commit(**repository, revision);
-  const auto prefix = git({"rev-parse", "--show-prefix"});
+  const auto prefix = (*repository)->run({"rev-parse", "--show-prefix"}).output;
   const auto now = prefix.substr(0, prefix.find('\n')) + path;
+  const auto cannot_read = [&](const std::string& errors) {
+    return Failure{fmt::format("cannot tell whether {} had another name in {}: {}", path, revision,
+                               split(errors, "\n").front())};
+  };
   // Unlike `git diff`, this command does not rewrite the index.
-  const auto renamed = split(git({"diff-index", "--name-status", "--find-renames", "--diff-filter=R",
-                                  "--ignore-submodules=all", "-z", id, "--"}),
-                             nul);
+  const auto difference = (*repository)
+                              ->run({"diff-index", "--name-status", "--find-renames", "--diff-filter=R",
+                                     "--ignore-submodules=all", "-z", id, "--"});
+  if (difference.exit_code != 0) return cannot_read(difference.errors);
+  const auto renamed = split(difference.output, nul);
   for (std::size_t i = 0; i + 2 < renamed.size(); i += 3) {  // similarity, old path, new path
     if (renamed[i + 2] != now) continue;
     const auto& old = renamed[i + 1];
     const auto slash = old.rfind('/');
     const auto tree = id + ":" + old.substr(0, slash + 1);
     auto files = std::make_unique<RevisionFileSystem>(revision, directory, notes, environment);
-    if (files->add({*repository, tree, tree, true})) return std::nullopt;
-    return RenamedFile{old,
-                       within_commit(std::move(files), parent_path(old), directory, id, notes, environment)};
+    if (const auto errors = files->add({*repository, tree, tree, true})) return cannot_read(*errors);
+    return std::optional(RenamedFile{
+        old, within_commit(std::move(files), parent_path(old), directory, id, notes, environment)});
   }
-  return std::nullopt;
+  return std::optional<RenamedFile>();
 }
 
 }  // namespace herdc::platform

@@ -27,6 +27,11 @@ std::string commit_id(const std::string& directory, const std::string& revision,
 /// cannot read the repository, so that a failure of git is not mistaken for a new project.
 bool has_no_history(const std::string& directory, Environment& environment);
 
+/// Returns whether `revision` names the state before a first commit: a `HEAD` without commits, the parent of
+/// a root commit, or the ID of zeros that CI passes for a first push. A commit that this clone lacks is none.
+bool precedes_first_commit(const std::string& directory, const std::string& revision,
+                           Environment& environment);
+
 /// Fetches a tag of the repository at `url` into a new repository in `directory`, without checking it out.
 /// Returns its commit.
 Result<std::string> fetch_tag(const std::string& url, const std::string& tag,
@@ -53,9 +58,9 @@ struct RenamedFile {
   std::unique_ptr<FileSystem> files;
 };
 /// Looks up the path that `path` had in `revision`. Returns std::nullopt unless git detects a rename, which
-/// requires the new path to be tracked.
-std::optional<RenamedFile> open_renamed(const std::string& directory, const std::string& path,
-                                        const std::string& revision, std::vector<std::string>& notes,
-                                        Environment& environment);
+/// requires the new path to be tracked. Fails if git cannot read the files that it has to compare.
+Result<std::optional<RenamedFile>> open_renamed(const std::string& directory, const std::string& path,
+                                                const std::string& revision, std::vector<std::string>& notes,
+                                                Environment& environment);
 
 }  // namespace herdc::platform
