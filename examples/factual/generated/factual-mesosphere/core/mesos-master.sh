@@ -44,7 +44,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
-    registry.example.com:5000/mesos:1eefd2632cd7ab87027b55a62735138c@sha256:run-herdc-lock
+    registry.example.com:5000/mesos:56cd916ce99aabafcc198ae7be922f17@sha256:run-herdc-lock
   )
   host_names=(
     ops100:10.0.0.100

@@ -39,7 +39,7 @@ check_test {{with .Config.Healthcheck}}{{range .Test}}{{urlquery .}},{{end}}{{en
 shell {{range .Config.Shell}}{{urlquery .}},{{end}}
 arguments {{range .Config.Cmd}}{{urlquery .}},{{end}}
 {{- range $name, $network := .NetworkSettings.Networks}}
-network {{$name}},{{$network.NetworkID}},{{$network.IPAddress}}
+network {{$name}},{{$network.NetworkID}},{{if $network.IPPrefixLen}}{{$network.IPAddress}}{{end}}
 {{- end}}
 {{- range .Mounts}}{{if ne .Type "tmpfs"}}
 mount {{.Type}},{{.RW}},{{urlquery .Name}},{{urlquery .Source}},{{urlquery .Destination}}
@@ -1443,7 +1443,8 @@ print_bridge_option() { docker network inspect --format "{{index .Options \"com.
 print_bridge_address() {
   local gateway
   gateway=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
-  if [[ -z $gateway ]]; then
+  if [[ $gateway != *[.:]* ]]; then # Docker 29 prints an empty address as `invalid IP`
+    gateway=''
     read -r _ _ _ gateway _ < <(ip -4 -o address show dev "$(print_bridge_option bridge.name)")
   fi
   [[ -n $gateway ]] && echo "${gateway%/*}"

@@ -32,7 +32,7 @@ flags=()
 draining=()
 deployed_attribute='' apps_require_attribute=''
 password_secret='' api_login_secret=''
-package_source='' package_key=''
+package_release='' package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()
 
 # ==== mesos/differences.sh ============================================================================================
@@ -373,6 +373,18 @@ require_pinned_package() {
   if [[ -n $package_name && -z $package_key$package_url ]]; then
     abort_without_pin
   fi
+}
+
+# Exits if this host needs the package, and runs a release of Debian that lacks its dependencies. A dry run exits too,
+# so that a deployment stops before it changes any host.
+require_release_of_package() {
+  local release
+  [[ -n $package_release ]] || return 0
+  # shellcheck source=/dev/null
+  release=$(source "$system_root/etc/os-release" && [[ ${ID-} == debian ]] && echo "${VERSION_CODENAME-}") || return 0
+  [[ $release != "$package_release" && $(installed_version "$package_name") != "$package_version" ]] || return 0
+  abort "$failed" "the package $package_name is for Debian $package_release, and cannot be installed on $release;" \
+    "reinstall this host with $package_release, or set \`package\` in \`slaves $pool\`"
 }
 
 install_package() {
@@ -1123,6 +1135,7 @@ provision_main() {
   locate_store
   read_options "$@"
   require_pinned_package
+  require_release_of_package
   find_agent_host
   find_ip
   require_systemd

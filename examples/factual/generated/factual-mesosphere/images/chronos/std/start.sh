@@ -97,5 +97,10 @@ if ! grep -qzE '^$|[[:space:]]' < <(printf '%s\0' "${flags[@]}"); then
   flags=("@$file")
 fi
 
+# This Java aborts unless it can allocate an entry for each possible descriptor, and Debian 13 allows a billion.
+if (($(ulimit -Hn) > 1048576)); then
+  ulimit -n 65536
+fi
+
 # Run Java as PID 1, so that it receives the stop signal. The base has bash 4.3, where an empty array counts as unset.
 exec java ${options[@]+"${options[@]}"} -jar /chronos/chronos.jar "${flags[@]}"

@@ -83,4 +83,7 @@ if [[ -n ${AGENT_PASSWORD_FILE-} ]]; then
   print_credentials >"$MESOS_CREDENTIALS"
 fi
 
+# Each agent keeps connections open. The master does not raise its soft limit, which is 1,024 with Docker 29.
+ulimit -Sn hard
+
 exec mesos-master

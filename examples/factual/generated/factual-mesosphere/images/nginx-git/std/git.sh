@@ -96,6 +96,7 @@ configure_nginx() {
 daemon off;
 pid $run/nginx.pid;
 error_log stderr;
+worker_rlimit_nofile 4096; # a download takes two descriptors, and Docker 29 allows 1,024
 events { worker_connections 1024; }
 http {
   access_log off;
