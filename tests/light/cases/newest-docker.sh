@@ -15,7 +15,7 @@ declare_in_project <<'END'
 service node from small {
   on      = "ops100"
   network = "host"
-  args    = ["sh", "-c", "echo up >/tmp/index.html && exec httpd -f -p 9100 -h /tmp"]
+  args    = ["sh", "-c", "mkdir /www && echo up >/www/index.html && exec httpd -f -p 9100 -h /www"]
   ports { metrics = 9100 }
   health { path = "/", start_period = 1s, interval = 1s }
   allow HERD4110 because "a container on the host's network has no address of its own"
