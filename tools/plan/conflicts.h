@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+#include <string>
 #include <vector>
 
 #include "compiler/model/ledger/conflicts.h"
@@ -14,6 +16,8 @@ struct LedgerChange {
   const ledger::Ledger& before;
   const ledger::Ledger& after;
   const model::Model& model;
+  /// The advice that replaces that of a move, for the data of which the hosts show that it cannot move.
+  std::map<model::DataLocation, std::string> obstacles = {};
 };
 
 /// Removes the conflicts whose data a new `previous` block moves or restores, as far as the source shows.
@@ -23,5 +27,8 @@ void drop_declared_moves(const LedgerChange& change, std::vector<ledger::Conflic
 /// change of members that keeps a quorum.
 void report_conflicts(const LedgerChange& change, const std::vector<ledger::Conflict>& conflicts,
                       DiagnosticSink& sink);
+
+/// Removes the advice to pass `--allow-data-change` from a conflict, for a command without that option.
+void drop_option_hint(diagnostics::Diagnostic& diagnostic);
 
 }  // namespace herdc::diff

@@ -22,6 +22,8 @@ using model::Relocation;
 using Conflicts = std::vector<Conflict>;
 using Strings = std::set<std::string>;
 
+constexpr const char* option_hint = "to leave the data behind without an edit of the source, ";
+
 std::string enumerated(const Strings& parts) {
   return enumerate({parts.begin(), parts.end()});
 }
@@ -162,6 +164,10 @@ class DataReport {
   }
 
   std::string advise_move(const Conflict& conflict) const {
+    if (const auto found = change_.obstacles.find(conflict.lost.location());
+        found != change_.obstacles.end()) {
+      return found->second;
+    }
     if (const auto& target = *conflict.actual; find_writer(change_.before, target.location()) != nullptr) {
       return fmt::format(
           "to take the data along, choose another place than `{}`, which a move cannot overwrite",
@@ -198,9 +204,7 @@ class DataReport {
   }
 
   static void add_option_hint(diagnostics::Diagnostic& error, const Strings& names) {
-    error.with_hint(artifact::advice(
-        "to leave the data behind without an edit of the source, pass `--allow-data-change {}`",
-        fmt::join(names, ",")));
+    error.with_hint(option_hint + artifact::advice("pass `--allow-data-change {}`", fmt::join(names, ",")));
   }
 
   /// Adds the hints that say how the data of a service gets to its new place.
@@ -274,6 +278,7 @@ class DataReport {
                                fmt::format("other data in volume `{}`", conflict.actual->name),
                                fmt::format("in `{}` on {}", conflict.lost.value, conflict.lost.host));
     add_hint_for_used_block(error, {conflict});
+    if (change_.obstacles.contains(conflict.lost.location())) error.with_hint(advise_move(conflict));
     error.with_hint(leave_hint(conflict));
     add_option_hint(error, {conflict.lost.name});
   }
@@ -367,6 +372,10 @@ void drop_declared_moves(const LedgerChange& change, Conflicts& conflicts) {
   const DeclaredMoves declared(change);
   std::erase_if(conflicts,
                 [&](const Conflict& one) { return one.lost.is_data() && declared.accounts_for(one); });
+}
+
+void drop_option_hint(diagnostics::Diagnostic& diagnostic) {
+  std::erase_if(diagnostic.hints, [](const auto& hint) { return hint.starts_with(option_hint); });
 }
 
 void report_data_conflicts(const LedgerChange& change, const Conflicts& conflicts, DiagnosticSink& sink) {

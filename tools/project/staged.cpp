@@ -7,6 +7,7 @@
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/frontend/load/packages.h"
+#include "tools/plan/conflicts.h"
 #include "tools/project/generate.h"
 
 namespace herdc::tools {
@@ -291,6 +292,7 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
   }
 
   merge_findings(check);
+  for (auto& found : check.found) diff::drop_option_hint(found.diagnostic);
   merge_findings(earlier);
   for (auto& found : earlier.found) {
     found.diagnostic.with_note({}, "this location is in " + settings.baseline);

@@ -106,8 +106,10 @@ void check_data_owners(const backend::PlanContext& context) {
     context.sink
         .report(catalog::data_owner_changed, ledger::find_workload(context.new_ledger, name)->span, name,
                 taken->value, enumerate({owners.begin(), owners.end()}))
-        .with_hint(artifact::advice("keep the old name, or hand the data over with `--allow-data-change {}`",
-                                    taken->name));
+        .with_hint(artifact::advice(
+            "keep the old name, or hand the data over with `herdc deploy --allow-data-change {0}`, "
+            "or with `-e herd_allow_data_change={0}` for the playbook",
+            taken->name));
   }
 }
 
