@@ -3,7 +3,7 @@
 
 Each session is appended to $STATE/sessions, and each call to $STATE/calls. A host's state is in
 $STATE/hosts/ADDRESS, where OPERATION.json adds to the answer of an operation. A service is up to date if its script has
-not changed since its last update.
+not changed since its last update. A host with the file `down` does not answer.
 """
 import hashlib
 import io
@@ -97,6 +97,9 @@ def serve():
     sys.exit(0)
 
 
+if (disk / "down").exists():
+    print(f"ssh: connect to host {sys.argv[-2]} port 22: No route to host", file=sys.stderr)
+    sys.exit(255)
 session = os.getpid()
 (_, _, host, _, operation, *arguments), files = serve()
 
@@ -124,10 +127,13 @@ def probe():
     report("setup")
     for name in running:
         volumes = re.findall(r" volume=(\S+)", read(f"running/{name}"))
-        report("container", resource=name, service=name, health="running", volumes=volumes)
+        report("container", resource=name, service=name, health="exited" if read(f"stopped/{name}") else "running",
+               volumes=volumes)
     for name in (entry.split("=")[0].removeprefix("service:") for entry in arguments if entry.startswith("service:")):
         write(f"probed/{name}", files[f"tree/core/{name}.sh"].decode())
-        if name in running:
+        if name in running and read(f"stopped/{name}"):
+            report("service", resource=name, action="restart", health="exited", image="sha256:1")
+        elif name in running:
             action = "keep" if read(f"running/{name}") == read(f"probed/{name}") else "replace"
             report("service", resource=name, action=action, running=True, health="healthy", image="sha256:1")
         else:
@@ -159,7 +165,11 @@ match None if "status" in extra else operation:
         write("commands/log", read("commands/log") + files.get("entry", b"").decode())
     case "probe": probe()
     case "deliver": write("release", arguments[0])
-    case "update": write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
+    case "update":
+        write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
+        write(f"stopped/{arguments[1]}", "")
+    case "stop": write(f"stopped/{arguments[2]}", "yes")
+    case "run_deployed" if "--status" not in arguments: write(f"stopped/{arguments[1]}", "")
     case "remove": (disk / "running" / arguments[2]).unlink()
 if "shell" in extra:
     sys.stdout.flush()

@@ -67,6 +67,9 @@ json::Value answer(const json::Value& deployment) {
         service != nullptr ? Work(UpdateService{service}) : Work(Launch{&cluster.launchers.front()});
     steps.push_back({.work = work, .host = step.text_at("host"), .action = "update"});
   }
+  for (const auto& leftover : deployment.items_at("leftovers")) {
+    plan.leftovers.emplace(leftover.text_at("name"), leftover.text_at("host"));
+  }
   const auto merged = merge_records(records, cluster.ledger);
   auto record = prepare_record(merged, scope, plan);
   for (std::size_t i = 0; i < steps.size(); ++i) {

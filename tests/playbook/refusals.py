@@ -45,6 +45,8 @@ LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 EDGE = service("edge", "a", proxy=True)
 ALLOWED = {"allow_data_change": ["data"]}
 UNCONFIRMED = ledger("db unconfirmed /data a /old data")
+LEFTOVER = ledger("db host - b - - possible")
+TAKEN_OVER = report("host", action="take over")
 MIGRATED = ledger("db workload service", "db data data a data data")
 
 CASES = {
@@ -53,6 +55,12 @@ CASES = {
     "old host is deleted": case("which is in /old on a", db("b"), b=host(knows=db("a"))),
     "no record": case("which is in /old on a", db("b"), a=host(*RUNS_DB), b=host()),
     "no record and renamed": case("store would run without", db("b", "store"), a=host(*RUNS_DB), b=host()),
+    "started by a script": case("in /old on b", db("a"), a=host(knows=db("a")), b=host(*RUNS_DB, knows=db("a"))),
+    "not yet removed": case(None, db("a"), a=host(*RUNS_DB, knows=db("a") + LEFTOVER),
+                            b=host(*RUNS_DB, knows=db("a") + LEFTOVER)),
+    "renamed host": case(None, [line.replace("b.example", "a.example") for line in db("b")],
+                         b=host(*RUNS_DB, TAKEN_OVER, knows=db("a")), c=host(knows=db("a"))),
+    "another machine has the name": case("earlier installation of a", db("a"), a=host(TAKEN_OVER, knows=db("a"))),
     "only a client is selected": case("in /old on a", db("b"), c=host(knows=db("a"))),
     "a newer record hides it": case("in /old on a", db("b"), b=host(knows=[], serial=9), c=host(knows=db("a"))),
     "an outdated record": case(None, db("b"), a=host(knows=db("b"), serial=2),
@@ -95,7 +103,7 @@ CASES = {
     "gainer is excluded": case("media gains a route", [], [EDGE, service("media", "b")], a=host(LOSES_ROUTE)),
     "a port passes on": case("it takes port 80/tcp from edge", [], [EDGE],
                              a=host(report("service", blockers=["edge port 80/tcp"]))),
-    "a volume passes on": case("it takes volume files from wiki",
+    "a volume passes on": case("it takes volume files from wiki", [], [service("wiki", "a")],
                                a=host(report("service", blockers=["wiki volume files"]))),
     "drained host": case("host a", [], [EDGE], a=host(report("files", is_drained=True))),
 }
@@ -176,7 +184,8 @@ class Records(unittest.TestCase):
         self.assert_record(self.fail_run(app("new"), ["db"]), app("new") + ledger("a secrets new"))
 
     def test_failure_before_a_service(self):
-        self.assert_record(self.fail_run(db("a"), []), app("old") + UNCONFIRMED + ledger("a secrets new"))
+        possible = ledger("db workload service - pg - possible", "db host - a - - possible")
+        self.assert_record(self.fail_run(db("a"), []), app("old") + UNCONFIRMED + possible + ledger("a secrets new"))
 
     def test_eviction(self):
         hosts = {"a": host(knows=ledger("a secrets old", "gone secrets x", "r secrets z")),

@@ -133,6 +133,11 @@ class Removals(unittest.TestCase):
         run = self.accept(workload("docs", "a"), container("wiki"), taker, knows=workload("wiki", "a"))
         self.assertEqual(self.predecessors(run), ["wiki on a, then docs"])
 
+    def test_a_service_stops_before_its_volume_passes_on(self):
+        taker = report("service", "docs", action="add", blockers=["wiki volume pages"])
+        run = self.accept(workload("docs", "a"), container("wiki"), taker, knows=workload("wiki", "a"))
+        self.assertEqual(self.predecessors(run), ["wiki on a, then docs"])
+
     def test_a_predecessor_with_a_route_is_refused(self):
         self.assert_refuses(self.accept(MOVED, container("billing"), ROUTE), "it has a route")
         self.assertEqual(self.accept(MOVED, container("billing", running=False), ROUTE).errors, [])

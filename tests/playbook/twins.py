@@ -92,7 +92,8 @@ class Twins(unittest.TestCase):
                  for one in HOSTS if one in selected or chance.random() < 0.7}
         run = Situation(hosts, source.ledger(), settings={"selected_hosts": selected}).accept(self)
         refusals, run.errors, run.is_accepted = run.errors, [], True  # as if the user had allowed everything
-        run.removals = run.copies  # herdc forgets a removed workload even if it still runs
+        # The playbook keeps the whole entry of a removed workload that still runs, and herdc only a `possible` one.
+        run.removals = [copy for copy in run.copies if copy.name not in source.workloads]
 
         steps = [step for step in run.steps if step.resource.kind != "setup"]
         done = steps[:chance.choice([len(steps)] * 2 + [chance.randint(0, len(steps))])]
@@ -100,7 +101,9 @@ class Twins(unittest.TestCase):
                    for step in done]
         conclude(run, *answers, *([] if len(done) == len(steps) else [{"item": "a", "msg": "it has failed"}]))
 
+        leftovers = [copy for copy in run.copies if len(done) < len(steps) or copy not in run.removals]
         question = {"ledger": source.ledger(), "selected": selected,
+                    "leftovers": [{"name": copy.name, "host": copy.host} for copy in leftovers],
                     "records": [{"host": one, "text": records[one]} for one in hosts if one in records],
                     "steps": [{"name": step.name, "host": step.host, "is_done": step in done} for step in steps]}
         written = {one: base64.b64decode(plan["record"]).decode() for one, plan in run.plans.items() if plan["record"]}
@@ -133,6 +136,7 @@ class Twins(unittest.TestCase):
                 self.assertEqual(entries_of(record), entries_of(answer["record"]), context)
                 self.assertEqual(record.split()[1], answer["record"].split()[1], "the version")
         self.assertGreater(sum(bool(answer["conflicts"]) for answer in answers), len(runs) / 10)
+        self.assertGreater(sum("possible" in answer["record"] for answer in answers), len(runs) / 10)
         self.assertGreater(sum(record is not None for *_, record in runs), len(runs) / 2)
 
 

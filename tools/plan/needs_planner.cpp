@@ -52,7 +52,7 @@ void find_routed_predecessors(const backend::PlanContext& context, Descriptions&
 }
 
 /// Jobs take nothing over, and a shared volume may have two writers. The playbook stops a service that leaves
-/// a host before another one takes its port, unless it has a route.
+/// a host before another one takes its port or its volume, unless it has a route.
 void find_transfers(const backend::PlanContext& context, Descriptions& found) {
   const auto is_job = [](const ledger::Ledger& ledger, const ledger::Entry* entry) {
     return ledger::find_workload(ledger, entry->workload)->subject == "job";
@@ -60,7 +60,7 @@ void find_transfers(const backend::PlanContext& context, Descriptions& found) {
   for (const auto& [given, taken] : ledger::handovers(context.old_ledger, context.new_ledger)) {
     if (is_job(context.old_ledger, given) || is_job(context.new_ledger, taken)) continue;
     const bool leaves_host = !ledger::runs_on(context.new_ledger, given->workload, given->host);
-    if (!taken->is_data() && leaves_host && !had_route(context, given->workload)) continue;
+    if (leaves_host && !had_route(context, given->workload)) continue;
     const auto* volume = checks::find_by_name(context.after.model, schema::BlockType::volume, taken->name);
     if (volume != nullptr && model::VolumeView(*volume).shared().is_true()) continue;
     const auto subject = taken->is_data() ? "volume " + taken->name : "port " + taken->subject;

@@ -1,20 +1,13 @@
 """Tests that the hook, `herdc deploy` and the playbook give the same verdict on an edit, whichever way made the last
 deployment, and that the two ways of deploying write the same record.
 """
-import base64
 import shutil
-import sys
-import tempfile
-from pathlib import Path
 
 from fake_hosts import History
-from herdc import ROOT, main
-
-sys.path.append(str(ROOT / "tests/playbook"))
-from situation import Cluster, Refusal, Run, Settings, conclude, control, host, plans, report
+from fake_playbook import HOSTS, Playbook
+from herdc import main
 
 SMALL = "image = debian, memory = 64MiB, cpus = 0.1"
-HOSTS = {"ops1": "10.0.0.1", "ops2": "10.0.0.2", "edge1.example.org": "10.0.1.1"}
 
 DATABASE = f"""\
 volume rows {{ host_path = "/srv/rows" }}
@@ -48,50 +41,6 @@ service db from std.postgres.server {
   mounts { "/data" = rows }
 }
 """
-
-
-class Playbook:
-    """Calls the operations `accept` and `conclude` of the role's control module, with the answers of the fake hosts."""
-
-    def __init__(self, case):
-        self.tree = case.directory / "generated/demo"
-        self.disks = {name: case.state / "hosts" / address for name, address in HOSTS.items()}
-        self.state = Run(Cluster(self.tree), Settings(str(self.tree), list(HOSTS)))
-        self.state.has_checked_ancestry = True
-        with tempfile.TemporaryDirectory() as directory:
-            plans.plan_arrival(self.state, Path(directory))
-        self.state.examined = {name: self.examine(disk) for name, disk in self.disks.items()}
-
-    def examine(self, disk):
-        record = (disk / "record").read_bytes() if (disk / "record").exists() else b""
-        containers = [report("container", path.name, service=path.name) for path in disk.glob("running/*")]
-        return host(*containers, record=base64.b64encode(record).decode())
-
-    def check(self):
-        """Returns the refusals."""
-        try:
-            control.accept(self.state, [])
-        except Refusal as refusal:
-            return "\n".join(refusal.args)
-        return ""
-
-    def run(self):
-        """Returns the refusals."""
-        if refusals := self.check():
-            return refusals
-        for disk in self.disks.values():
-            (disk / "running").mkdir(parents=True, exist_ok=True)
-        for copy in self.state.removals:
-            (self.disks[copy.host] / "running" / copy.name).unlink()
-        for step in self.state.steps:
-            if step.resource.kind == "service":
-                shutil.copy(self.tree / f"core/{step.name}.sh", self.disks[step.host] / "running" / step.name)
-        conclude(self.state, *({"item": step.host, "operation": "judge", "done": step.resource.workloads or [step.name]}
-                               for step in self.state.steps))
-        for name, disk in self.disks.items():
-            if record := self.state.plans[name]["record"]:
-                (disk / "record").write_bytes(base64.b64decode(record))
-        return ""
 
 
 class Ways(History):

@@ -74,20 +74,6 @@ class Arguments(Remote):
         self.assert_refused("takes no arguments after `--`", "deploy", "--yes", "--", "-vv")
         self.assert_refused("takes no arguments after `--`", "logs", "site", "--", "-i", "key")
 
-    def test_a_single_service_does_not_run_twice(self):
-        self.source(more='service billing { image = debian, memory = 64MiB, cpus = 0.1, replication = "single", '
-                         'on = "ops1" }\n')
-        self.deploy()
-        self.replace('on = "ops1" }', 'on = "ops2" }')
-        self.assertIn("billing would keep running on ops1; pass --prune", self.deploy(code=1).err)
-        self.assert_no_change()
-        self.deploy("--prune")
-
-        self.replace("service billing", "service invoices")
-        self.assertIn("invoices may run only once, but billing would keep running on ops2", self.deploy(code=1).err)
-        self.deploy("--prune")
-        self.assertEqual([call["operation"] for call in self.calls("remove", "update")], ["remove", "update"])
-
     def test_prune_may_name_a_removed_service(self):
         self.deploy()
         self.replace("service site", "service other")

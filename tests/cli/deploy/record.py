@@ -97,6 +97,7 @@ class Record(Remote):
         self.assertIn("No changes.", self.deploy().out)
 
         shutil.rmtree(self.state / "hosts")
+        shutil.rmtree(self.state / "local")
         self.replace("previous {", 'previous if environment.name == "production" {')
         self.deploy()
 

@@ -23,6 +23,12 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
     }
   };
 
+  const auto keep_record = [&](const std::string& record) {
+    if (const auto stored = local.keep_record(record); !stored) {
+      emit(Event::warning("this machine keeps no copy of the deployment record", stored.failure().message));
+    }
+  };
+
   const auto compare = [&](const DeployedVersion& deployed) {
     const Wait wait(emit, "", "comparing the project with the deployed version");
     const NewVersion next{.checkout = checkout, .sources = snapshot, .target = target, .scope = hosts.scope};
@@ -45,6 +51,8 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .entry = entry,
                         .builds = given.builds,
                         .on_recorded = store_locally,
+                        .own_record = local.record(),
+                        .keep_record = keep_record,
                         .on_ended = given.on_ended,
                         .check_ancestry = check,
                         .check_change = compare,

@@ -15,6 +15,7 @@ namespace herdc::deploy {
 namespace {
 
 constexpr std::string_view entry_suffix = ".jsonl";
+constexpr const char* record_file = "record";
 
 Result<std::string> history_directory(const Deployment& cluster, const platform::Environment& environment) {
   const auto state = platform::state_directory(environment);
@@ -56,6 +57,17 @@ Status LocalHistory::add(const HistoryEntry& entry, const Snapshot& sources) con
     std::filesystem::remove(file_of(all[i]).display_path(), ignored);
   }
   return success();
+}
+
+std::string LocalHistory::record() const {
+  if (!directory_) return "";
+  const auto text = platform::read_file(platform::Destination{*directory_, record_file}.display_path());
+  return text ? *text : "";
+}
+
+Status LocalHistory::keep_record(const std::string& text) const {
+  if (auto created = create_directory(); !created) return created;
+  return platform::replace_file({*directory_, record_file}, text);
 }
 
 std::string LocalHistory::digest_of(const Snapshot& sources) const {

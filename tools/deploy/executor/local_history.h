@@ -23,6 +23,11 @@ class LocalHistory {
   /// Adds an entry, and deletes those beyond `max_entries`.
   Status add(const HistoryEntry& entry, const Snapshot& sources) const;
 
+  /// Returns the deployment record after the last deployment, or "". The playbook's own_record.py shares it.
+  std::string record() const;
+  /// Replaces the result of `record`.
+  Status keep_record(const std::string& text) const;
+
   /// Returns the digest by which the history on the hosts tells versions apart. If there are private files,
   /// it depends on a key of this machine, so that a host cannot test guesses of their contents.
   std::string digest_of(const Snapshot& sources) const;

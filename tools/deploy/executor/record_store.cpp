@@ -96,12 +96,25 @@ bool RecordStore::read(const std::string& first_host, const HostReports& reports
   if (!locate_migrated_volumes(records)) return false;
   if (!records.empty()) latest_ = std::ranges::max(records | std::views::values, {}, &Record::serial);
   record_ = merge_records(records, hosts_.scope.cluster.ledger);
+  if (records.empty()) recall();
   drop_unstarted_data(records);
   inherited_ = record_.ledger;
   added_hosts_ = hosts_.scope.hosts;
   std::erase_if(added_hosts_,
                 [&](const auto& host) { return !hosts_.is_machine(host) || was_deployed_to(host, records); });
   return true;
+}
+
+void RecordStore::recall() {
+  const auto& machines = hosts_.scope.cluster.hosts;
+  const auto keeps_records = [&](const auto& host) { return hosts_.keeps_records(host.name); };
+  if (own_copy_.empty() || std::ranges::none_of(machines, keeps_records)) return;
+  if (const auto copy = parse_record(own_copy_)) {
+    record_ = remember_record(merge_records({{"", *copy}}, hosts_.scope.cluster.ledger));
+  } else if (!has_warned_) {
+    has_warned_ = true;
+    emit_(Event::warning("no host has a record, and this machine's copy is ignored", copy.failure().message));
+  }
 }
 
 bool RecordStore::locate_migrated_volumes(std::map<std::string, Record>& records) const {

@@ -7,8 +7,10 @@ namespace herdc::deploy {
 /// The deployment record, of which each machine has a copy.
 class RecordStore {
  public:
-  RecordStore(const Hosts& hosts, KnownHosts& known, const EventSink& emit)
-      : hosts_(hosts), known_(known), emit_(emit) {}
+  /// `own_copy` is the record after the last deployment from this machine, or "". It counts only if no host
+  /// has one.
+  RecordStore(const Hosts& hosts, KnownHosts& known, const EventSink& emit, std::string own_copy = {})
+      : hosts_(hosts), known_(known), emit_(emit), own_copy_(std::move(own_copy)) {}
 
   /// Reads and merges each distinct copy. That of `first_host` is always read, because it may have changed
   /// since the hosts were identified. `reports` help to migrate an old one. Returns false after an error
@@ -20,7 +22,7 @@ class RecordStore {
   /// Returns the machines in the scope that the last deployment lacked.
   const Names& added_hosts() const { return added_hosts_; }
 
-  /// Stores the data that `plan` can create on the hosts in the scope and on `first_host`, before its first
+  /// Stores what `plan` can create on the hosts in the scope and on `first_host`, before its first
   /// step. Returns false after an error event.
   bool prepare(const Plan& plan, const std::string& first_host);
   /// Returns the text of the record after the finished steps of `plan`.
@@ -40,6 +42,8 @@ class RecordStore {
   /// Emits an error for each unreadable copy, and returns whether there was none. One outside the scope
   /// causes only a warning if `has_other_copy`, so that a single host cannot block all deployments.
   bool tolerate_unreadable(bool has_other_copy) const;
+  /// Sets `record_` from `own_copy_`, if that is readable.
+  void recall();
   /// Asks the hosts for the storage of the volumes that a migrated record has only by name.
   bool locate_migrated_volumes(std::map<std::string, Record>& records) const;
   /// Drops the unconfirmed data that its host knows never to have been created.
@@ -52,12 +56,14 @@ class RecordStore {
   const Hosts& hosts_;
   KnownHosts& known_;
   const EventSink& emit_;
+  const std::string own_copy_;
   Record latest_;  ///< the copy with the highest serial
   Record record_;
   Names added_hosts_;
   Names migrated_;                                    ///< the hosts with a JSON record
   std::map<std::string, UnreadableCopy> unreadable_;  ///< by host; these are never replaced
   ledger::Ledger inherited_;                          ///< that of `record_` before `prepare`
+  bool has_warned_ = false;                           ///< of an unreadable `own_copy_`
 };
 
 }  // namespace herdc::deploy

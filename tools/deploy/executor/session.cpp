@@ -153,7 +153,7 @@ class Session {
     return require_all(on_each(hosts_, keepers, store), emit_);
   }
 
-  /// For the same reason, the record gets the data of the plan before any step can create it.
+  /// For the same reason, the record gets the containers and the data of the plan before they can exist.
   bool prepare_record() { return request_.target == nullptr || records_.prepare(plan_, lock_.first_host()); }
 
   /// A dry run is not confirmed, and a host that the last deployment lacked may have been evicted.
@@ -210,7 +210,8 @@ class Session {
 
   void check_change() {
     const bool has_changes = !plan_.stages.empty() || !plan_.refusals.empty();
-    if (!request_.check_change || !has_changes || records_.record().ledger.empty()) return;
+    const auto& record = records_.record();
+    if (!request_.check_change || !has_changes || record.ledger.empty() || record.is_remembered) return;
     DeployedVersion deployed{.revisions = deployed_revisions_, .history = {}};
     // Every deployment writes to the log of the first host, so the others are not needed.
     if (const auto host = lock_.first_host(); !host.empty()) {
@@ -328,6 +329,7 @@ class Session {
     const auto record = has_record ? records_.next_record(plan_) : "";
     const auto entry = final_entry();
     if (is_in_history()) request_.on_recorded(entry);
+    if (has_record) request_.keep_record(record);
 
     const auto failures = lock_.release([&](const std::string& host) {
       HostClient::Records records;
@@ -350,7 +352,7 @@ class Session {
   KnownHosts known_{hosts_, request_.identities, emit_};
   ClusterLock lock_{hosts_, request_.is_dry_run};
   Survey survey_{hosts_, known_, emit_};
-  RecordStore records_{hosts_, known_, emit_};
+  RecordStore records_{hosts_, known_, emit_, request_.own_record};
   const Hooks hooks_{.redeploy = [this](const std::string& host) { return redeploy(host); },
                      .ask = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};

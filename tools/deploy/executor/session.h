@@ -34,6 +34,9 @@ struct Request {
   std::string builds = {};  ///< the lines of the signed builds, which are stored with the record
   /// Receives the complete entry, if the command has started to change something.
   std::function<void(const HistoryEntry&)> on_recorded = [](const HistoryEntry&) {};
+  std::string own_record = {};  ///< what `keep_record` has last received on this machine
+  /// Receives the text of the deployment record, after a deployment that may have changed it.
+  std::function<void(const std::string& record)> keep_record = [](const std::string&) {};
   /// Receives the result of `images_in_service`, whatever the outcome is.
   std::function<void(const Names& images)> on_ended = [](const Names&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment

@@ -30,12 +30,21 @@ bool Survey::probe(ClusterLock& lock, HostClient::ProbeMode mode) {
 
 void Survey::find_unrecorded_data(const Record& record) {
   const auto& scope = hosts_.scope;
-  const bool is_known = std::ranges::none_of(scope.cluster.services, [&](const auto& service) {
-    return service.keeps_data && scope.includes(service.name) &&
-           ledger::find_workload(record.ledger, service.name) == nullptr;
-  });
-  if (is_known) return;
-  for (const auto& [host, answer] : on_each(hosts_, known_.other_machines(), &HostClient::list_containers)) {
+  const auto may_be_elsewhere = [&](const Deployment::Service& service) {
+    if (!scope.includes(service.name)) return false;
+    if (service.keeps_data && ledger::find_workload(record.ledger, service.name) == nullptr) return true;
+    const auto starts_on = [&](const std::string& host) {
+      if (!scope.hosts.contains(host)) return false;
+      const auto* line = reports_[host].find<ServiceReport>(service.name);
+      return line == nullptr || !line->running;
+    };
+    return !service.job && (service.keeps_data || ledger::is_single(scope.cluster.ledger, service.name)) &&
+           std::ranges::any_of(service.hosts, starts_on);
+  };
+  if (std::ranges::none_of(scope.cluster.services, may_be_elsewhere)) return;
+  auto others = known_.other_machines();
+  std::erase_if(others, [&](const auto& host) { return scope.absent.contains(host); });
+  for (const auto& [host, answer] : on_each(hosts_, others, &HostClient::list_containers)) {
     if (answer.ok()) {
       reports_[host].append(answer.report);
     } else {

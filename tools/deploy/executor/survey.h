@@ -15,8 +15,8 @@ class Survey {
   /// Locks and examines the hosts of the scope, and examines the `excluded_jobs`.
   bool probe(ClusterLock& lock, HostClient::ProbeMode mode);
 
-  /// Lists the containers of the hosts outside the scope, unless `record` shows where all data is. A record
-  /// without versions may be incomplete, because the playbook has deployed since.
+  /// Lists the containers of the hosts outside the scope, if `record` lacks a service with data, or if
+  /// such a service or a single one is about to start. The record does not know what scripts have started.
   void find_unrecorded_data(const Record& record);
 
   /// Finds out which of the old and new locations of the pending moves and restores hold data.

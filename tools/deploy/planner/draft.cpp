@@ -22,9 +22,9 @@ bool has_mount(const HostReport& report, const Names& volumes) {
 std::string describe_blocks(const Draft& draft, const std::string& host, const Names& volumes,
                             Draft::Remedy remedy) {
   using enum model::Relocation::Action;
-  const auto action = remedy == Draft::Remedy::move      ? move
+  const auto action = remedy == Draft::Remedy::none      ? leave
                       : remedy == Draft::Remedy::restore ? restore
-                                                         : leave;
+                                                         : move;
   std::map<std::string, std::string>
       storage;  // by volume; without a report, the present path is the best guess
   for (const auto& service : draft.scope.cluster.services) {
@@ -89,15 +89,18 @@ void Draft::guard_data(const std::string& host, Names volumes, const std::string
   const auto names = fmt::format("{}", fmt::join(volumes, ","));
   if (remedy == Remedy::move && scope.absent.contains(host)) remedy = Remedy::restore;
   std::string advice;
-  if (remedy == Remedy::move) {
-    advice = artifact::advice("To take the data along, pass `--move {}`.\n", names);
-  }
   if (remedy == Remedy::move && !scope.hosts.contains(host)) {
-    advice += artifact::advice("That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n",
-                               host, names);
+    advice = artifact::advice(
+        "To take the data along, pass `--move {1}`.\n"
+        "That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n",
+        host, names);
   } else if (remedy == Remedy::move && reports.contains(host) && !has_mount(reports.at(host), volumes)) {
-    advice += fmt::format(
-        "That needs a container that mounts it, so first deploy the previous source to {}.\n", host);
+    advice = artifact::advice(
+        "A move needs a container that mounts the data, so first deploy the service to {} again, and then "
+        "pass `--move {}`.\n",
+        host, names);
+  } else if (remedy == Remedy::move) {
+    advice = artifact::advice("To take the data along, pass `--move {}`.\n", names);
   } else if (remedy == Remedy::restore) {
     advice = artifact::advice("To use the latest backup, pass `--restore {}`.\n", names);
   }

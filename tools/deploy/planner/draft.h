@@ -5,6 +5,13 @@
 /// The parts of `plan_deployment`.
 namespace herdc::deploy {
 
+/// Something that `taker` needs on `taker_host`, and that the container of `giver` has on `host`: a port or a
+/// volume of the same host, or the place of a single service.
+struct Transfer {
+  std::string host, giver, taker_host, taker;
+  std::string resource;  ///< for display: "port 80/tcp"
+};
+
 /// A plan whose steps are not ordered yet, with its inputs.
 struct Draft {
   const Scope& scope;
@@ -15,6 +22,7 @@ struct Draft {
   std::vector<DataMove> moves = {};
   /// The volumes whose data this deployment or an earlier one takes to its new place, by their old host.
   std::map<std::string, Names> moved = {};
+  std::vector<Transfer> successions = {};  ///< see `plan_successions`
 
   /// Returns a line of a host's report, as `HostReport::find` does. The host need not have reported.
   template <class Kind>
@@ -33,8 +41,8 @@ struct Draft {
   /// Adds a refusal to the plan, unless it already has the same one.
   void refuse(Remark reason);
 
-  /// The option that a refusal names besides --allow-data-change.
-  enum class Remedy { none, move, restore };
+  /// The option that a refusal names besides --allow-data-change. A `declared_move` has only a `previous`.
+  enum class Remedy { none, move, declared_move, restore };
   /// Refuses the deployment because of `problem`, unless each of `volumes` on `host` moves, or may change.
   /// `host` is empty for the data on a scheduler.
   void guard_data(const std::string& host, Names volumes, const std::string& problem,

@@ -34,45 +34,6 @@ void guard_members(const Deployment::Service& service, Draft& draft) {
   }
 }
 
-/// Refuses to leave a container running beside the single service that replaces it. That is one with the same
-/// name on another host, or, while the service starts, a single one that the source no longer has.
-/// `find_successors` in the playbook's removals.py covers the same changes.
-void guard_single_service(const Deployment::Service& service, Draft& draft) {
-  const auto& scope = draft.scope;
-  if (!ledger::is_single(scope.cluster.ledger, service.name) || !scope.includes(service.name)) return;
-  const auto& own_host = service.hosts.front();
-  if (!scope.hosts.contains(own_host)) return;
-  const auto* own = draft.find<ServiceReport>(own_host, service.name);
-  const bool starts = own == nullptr || !own->running;
-  const auto is_predecessor = [&](const std::string& name, const std::string& host) {
-    if (name == service.name) return host != own_host;
-    return starts && ledger::is_single(draft.record.ledger, name) &&
-           ledger::find_workload(scope.cluster.ledger, name) == nullptr;
-  };
-  const auto is_stopped = [&](const std::string& name, const std::string& host) {
-    return std::ranges::any_of(draft.steps, [&](const Step& step) {
-      const auto* removal = step.as<RemoveService>();
-      const bool is_removed = removal != nullptr && removal->name == name &&
-                              (removal->follows_data || draft.may_remove_from(host));
-      return step.host == host && (is_removed || step.is<FenceData>());
-    });
-  };
-
-  for (const auto& [host, report] : draft.reports) {
-    for (const auto* container : report.all<ContainerReport>()) {
-      const std::string name = container->service;
-      // A container that was stopped by hand starts again with its host.
-      const bool may_run = container->health == "running" || (starts && !container->is_kept_stopped);
-      if (!may_run || !is_predecessor(name, host) || is_stopped(name, host)) continue;
-      const auto* advice = !scope.hosts.contains(host) ? "add that host to --limit, and pass --prune"
-                           : !scope.includes(name)     ? "add it to --only, and pass --prune"
-                                                       : "pass --prune to remove it";
-      draft.refuse(fmt::format("{} may run only once, but {} would keep running on {}; {}", service.name,
-                               name, host, advice));
-    }
-  }
-}
-
 /// Refuses to take a routed service from a host if only drained ones would remain.
 void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
   if (service.routes.empty() || hosts_with<RemoveService>(draft, service.name).empty()) return;
@@ -174,7 +135,6 @@ void guard_firewalls(Draft& draft) {
 void guard_services(Draft& draft) {
   for (const auto& service : draft.scope.cluster.services) {
     guard_members(service, draft);
-    guard_single_service(service, draft);
     guard_drained_hosts(service, draft);
     guard_virtual_address(service, draft);
     guard_linked_services(service, draft);

@@ -13,6 +13,7 @@
 #include "tools/deploy/planner/data/migrations.h"
 #include "tools/deploy/planner/eviction.h"
 #include "tools/deploy/planner/intent.h"
+#include "tools/deploy/planner/leftovers.h"
 #include "tools/deploy/planner/secret_users.h"
 
 namespace herdc::deploy {
@@ -114,6 +115,8 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   plan_launchers(draft);
   plan_exclusions(draft);
   choose_surges(draft);
+  draft.plan.leftovers = find_leftovers(draft);
+  plan_successions(draft);
   guard_services(draft);
   guard_names(draft);
   guard_secret_users(draft);
@@ -150,7 +153,7 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
 
 Record prepare_record(Record record, const Scope& scope, const Plan& plan) {
   for (const auto& [name, hosts] : unfinished_hosts(plan)) {
-    if (scope.includes(name)) record_possible_data(scope.cluster.ledger, name, hosts, record);
+    if (scope.includes(name)) record_attempt(scope.cluster.ledger, name, hosts, record);
   }
   return record;
 }
@@ -172,7 +175,11 @@ Record update_record(Record record, const Scope& scope, const Plan& plan) {
   done.is_complete = std::ranges::all_of(declared, [&](const auto& entry) {
     return done.completed.contains(entry.first) || scope.cluster.unpinned.contains(entry.first);
   });
-  record_updates(scope.cluster.ledger, done, record);
+  auto leftovers = plan.leftovers;
+  for (const auto& step : plan.stages | std::views::join) {
+    if (step.is_done && step.is<RemoveService>()) leftovers.erase({step.name(), step.host});
+  }
+  record_updates(scope.cluster.ledger, done, leftovers, record);
   record_relocations(scope.cluster, done, record);
   return record;
 }

@@ -22,6 +22,7 @@ struct Plan {
   std::vector<std::string> outages = {};  ///< what will be unavailable, and why
   bool is_maintenance = false;            ///< its steps run the deployed scripts, and deliver nothing
   bool checks_routes = true;              ///< unset if routes may be down until a later step of another plan
+  Placements leftovers = {};              ///< the undeclared containers that may exist before the first step
 };
 
 /// Plans the deployment of `scope`.
@@ -78,8 +79,8 @@ std::vector<Batch> next_round(Stage& stage, bool is_stalled);
 /// in the way.
 std::vector<Batch> steps_to_undo(Plan& plan, const Names& broken);
 
-/// Returns `record` with the data that the steps of `plan` can create. The hosts get it before the first
-/// step.
+/// Returns `record` with the containers and the data that the steps of `plan` can create. The hosts get it
+/// before the first step.
 Record prepare_record(Record record, const Scope& scope, const Plan& plan);
 
 /// Returns `record` with the effect of the steps of `plan` that are done.

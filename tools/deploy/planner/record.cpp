@@ -25,6 +25,9 @@ constexpr std::uint32_t record_version = 1;
 /// kind.
 constexpr const char* secrets_kind = "secrets";
 
+/// The last column of the entries of `Record::possible`. An earlier herdc takes them for deployed ones.
+constexpr const char* possible_mark = "possible";
+
 std::optional<std::uint32_t> number_in(std::string_view text) {
   std::uint32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -46,9 +49,13 @@ bool parse_record_line(const std::string& line, Record& record) {
     record.secrets[columns[0]].insert(columns.begin() + 2, columns.end());
     return has_syntax(columns, NameSyntax::name);
   }
-  const auto entry = ledger::parse_entry(line);
-  if (entry) record.ledger.insert(*entry);
-  return entry && has_valid_names(*entry);
+  auto entry = ledger::parse_entry(line);
+  if (!entry) return false;
+  const bool is_possible =
+      entry->site == possible_mark && (entry->kind == Kind::workload || entry->kind == Kind::host);
+  if (is_possible) entry->site.clear();
+  (is_possible ? record.possible : record.ledger).insert(*entry);
+  return has_valid_names(*entry);
 }
 
 /// Returns whether an entry says that a service is on a host. The records of all hosts count for those.
@@ -125,11 +132,45 @@ bool is_deployed_to(const Entry& entry, const Names& hosts) {
   return entry.host.empty() || entry.is_on_scheduler() || hosts.contains(entry.host);
 }
 
+/// Returns `Record::possible` for the record that follows `before` and has the ledger `deployed`.
+ledger::Ledger possible_after(const Record& before, const ledger::Ledger& deployed,
+                              const ledger::Ledger& next, const Updated& updated, Placements containers) {
+  // The data of a container that no record knows counts until the change of its service has been accepted.
+  std::erase_if(containers, [&](const auto& one) {
+    return !before.places(one.first, one.second) && !updated.completed.contains(one.first);
+  });
+  for (const auto& entry : before.possible) {
+    if (entry.kind == Kind::host && ledger::runs_on(next, entry.workload, entry.host)) {
+      containers.emplace(entry.workload, entry.host);
+    }
+  }
+
+  ledger::Ledger possible;
+  Names services;
+  for (const auto& [service, host] : containers) {
+    if (ledger::runs_on(deployed, service, host)) continue;
+    possible.insert({.workload = service, .kind = Kind::host, .host = host});
+    services.insert(service);
+  }
+  for (const auto* entries : {&before.ledger, &before.possible}) {
+    for (const auto& entry : *entries) {
+      if (entry.kind != Kind::workload || updated.completed.contains(entry.workload)) continue;
+      const bool is_needed = services.contains(entry.workload) || next.contains(entry);
+      if (is_needed && !deployed.contains(entry)) possible.insert(entry);
+    }
+  }
+  return possible;
+}
+
 }  // namespace
 
 std::string write_record(const Record& record) {
   std::set<std::string> lines;
   for (const auto& entry : record.ledger) lines.insert(ledger::to_text(entry) + "\n");
+  for (auto entry : record.possible) {
+    entry.site = possible_mark;
+    lines.insert(ledger::to_text(entry) + "\n");
+  }
   for (const auto& [host, names] : record.secrets) {
     std::vector<std::string> columns = {host, secrets_kind};
     columns.insert(columns.end(), names.begin(), names.end());
@@ -191,8 +232,25 @@ Record merge_records(const std::map<std::string, Record>& records, const ledger:
   return merged;
 }
 
-void record_possible_data(const ledger::Ledger& next, const std::string& workload, const Names& hosts,
-                          Record& record) {
+Record remember_record(Record copy) {
+  std::erase_if(copy.ledger, [](const Entry& entry) {
+    return entry.kind == Kind::unconfirmed || entry.kind == Kind::fixed || entry.kind == Kind::members;
+  });
+  copy.is_remembered = true;
+  return copy;
+}
+
+void record_attempt(const ledger::Ledger& next, const std::string& workload, const Names& hosts,
+                    Record& record) {
+  for (const auto& host : hosts) {
+    if (!ledger::runs_on(next, workload, host)) continue;
+    if (!ledger::runs_on(record.ledger, workload, host)) {
+      record.possible.insert({.workload = workload, .kind = Kind::host, .host = host});
+    }
+    for (const auto& entry : ledger::entries_of(next, workload, Kind::workload)) {
+      if (!record.ledger.contains(entry)) record.possible.insert(entry);
+    }
+  }
   for (const auto& entry : ledger::entries_of(next, workload, Kind::data)) {
     if (is_deployed_to(entry, hosts) && !record.ledger.contains(entry)) {
       record.ledger.insert(with_kind(entry, Kind::unconfirmed));
@@ -200,7 +258,8 @@ void record_possible_data(const ledger::Ledger& next, const std::string& workloa
   }
 }
 
-void record_updates(const ledger::Ledger& next, const Updated& updated, Record& record) {
+void record_updates(const ledger::Ledger& next, const Updated& updated, const Placements& leftovers,
+                    Record& record) {
   const ledger::Renames renames(record.ledger, next);
   ledger::Ledger kept;
   for (const auto& old : record.ledger) {
@@ -227,6 +286,7 @@ void record_updates(const ledger::Ledger& next, const Updated& updated, Record& 
     if (is_due) kept.insert(entry);
   }
   drop_confirmed_duplicates(kept);
+  record.possible = possible_after(record, kept, next, updated, leftovers);
   record.ledger = std::move(kept);
 }
 

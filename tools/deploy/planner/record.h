@@ -6,13 +6,24 @@
 /// its twin, and docs/contributing/internal_formats.md has the format.
 namespace herdc::deploy {
 
+/// Pairs of a service or a job, and a host.
+using Placements = std::set<std::pair<std::string, std::string>>;
+
 /// What has been deployed. Each machine has a copy; see `merge_records`.
 struct Record {
   std::uint32_t serial = 0;  ///< grows with each change, so the highest one is the latest
   /// Also has the old entries of an unfinished change, and the data of removed workloads.
   ledger::Ledger ledger = {};
   std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
+  /// The `workload` and `host` entries of the containers that may exist although `ledger` lacks them: those
+  /// that an unfinished deployment may have created, and those that have yet to be removed.
+  ledger::Ledger possible = {};
+  bool is_remembered = false;  ///< no host has a record, so this is the result of `remember_record`
 
+  /// Returns whether a deployment may have left a container of a service on a host.
+  bool places(const std::string& service, const std::string& host) const {
+    return ledger::runs_on(ledger, service, host) || ledger::runs_on(possible, service, host);
+  }
   bool operator==(const Record&) const = default;
 };
 
@@ -42,9 +53,14 @@ Result<RecordEnvelope> open_record(std::string_view text);
 /// then takes from `next`.
 Record merge_records(const std::map<std::string, Record>& records, const ledger::Ledger& next);
 
-/// Adds the data of `next` that deploying `workload` to `hosts` can create, as `unconfirmed`.
-void record_possible_data(const ledger::Ledger& next, const std::string& workload, const Names& hosts,
-                          Record& record);
+/// Returns what still counts of the deploying machine's copy of a record once no host has one: where the data
+/// was. The values that depend on that data, such as the members of an ensemble, do not bind blank hosts.
+Record remember_record(Record copy);
+
+/// Adds the containers that deploying `workload` of `next` to `hosts` can create, and their data as
+/// `unconfirmed`.
+void record_attempt(const ledger::Ledger& next, const std::string& workload, const Names& hosts,
+                    Record& record);
 
 /// The workloads that a deployment has updated.
 struct Updated {
@@ -54,7 +70,9 @@ struct Updated {
 };
 
 /// Adds the entries of `next` that have been deployed, and drops those that they replace. The data of a
-/// removed workload stays until another one has taken it over.
-void record_updates(const ledger::Ledger& next, const Updated& updated, Record& record);
+/// removed workload stays until another one has taken it over. `leftovers` are the undeclared containers that
+/// may still exist.
+void record_updates(const ledger::Ledger& next, const Updated& updated, const Placements& leftovers,
+                    Record& record);
 
 }  // namespace herdc::deploy

@@ -191,9 +191,10 @@ struct ExcludeHosts {
 
 // --- Handovers ---
 
-/// Stops a service that is removed later, because another one takes its port or its volume.
+/// Stops a service that is removed later, because another one takes its port, its volume or its place.
 struct StopService {
   std::string name;
+  bool was_running = true;  ///< otherwise, the step only keeps Docker from starting it
 };
 
 /// Makes a proxy answer some requests with status 503.

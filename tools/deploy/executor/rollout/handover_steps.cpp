@@ -24,7 +24,9 @@ bool undo(Step& step, Rollout& rollout) {
   const HostClient host(rollout.hosts, step.host);
   const Overloaded inverse{
       [&](const UpdateService& update) { return undo_update(update, host, rollout); },
-      [&](const StopService& stop) { return host.start_stopped(stop.name); },
+      [&](const StopService& stop) {
+        return stop.was_running ? host.start_stopped(stop.name) : Answer::success();
+      },
       [&](const HoldRoutes& hold) { return hold.is_first ? host.end_holds(hold.proxy) : Answer::success(); },
       [&](const ConfirmRoutes& confirmation) {
         return host.hold(confirmation.proxy->name, confirmation.held);

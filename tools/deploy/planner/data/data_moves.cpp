@@ -181,7 +181,7 @@ class MoveFinder {
   /// its files into the volume of a service elsewhere.
   bool is_confirmed(const Departure& departure) const {
     if (departure.from == departure.to || departure.is_committed) return true;  // the new host agrees
-    if (draft_.record.serial == 0) return true;  // no host that stays has a record
+    if (draft_.record.serial == 0 || draft_.record.is_remembered) return true;  // no host has a record
     const auto& volume = departure.volume;
     const auto is_declared = [&](const model::Relocation& relocation) {
       return relocation.volume == volume.name && relocation.from.contains(departure.origin());
@@ -373,6 +373,9 @@ class MoveFinder {
     });
   }
 
+  /// The deploying machine's copy of the record may have missed the deployments of others.
+  bool has_no_history() const { return draft_.record.ledger.empty() || draft_.record.is_remembered; }
+
   bool is_declared_host(const std::string& host) const {
     return std::ranges::count(cluster_.hosts, host, &Deployment::Host::name) > 0;
   }
@@ -407,11 +410,11 @@ class MoveFinder {
   std::string find_blocker(const std::string& volume, const model::DataLocation& old) const {
     if (scope_.hosts.contains(old.host)) {
       return draft_.is_filled(old)
-                 ? "no container mounts it for this volume; first deploy the previous source"
+                 ? "no container mounts it for this volume; first deploy its service there, without the block"
                  : "";
     }
     if (is_declared_host(old.host)) return old.host + " is not selected, or cannot be reached";
-    const bool may_have_data = draft_.record.ledger.empty() || recorded_hosts(volume).contains(old.host);
+    const bool may_have_data = has_no_history() || recorded_hosts(volume).contains(old.host);
     return may_have_data
                ? old.host +
                      " is not a host of the cluster; keep it in `hosts` and `retired` until the move is done"
@@ -443,7 +446,7 @@ class MoveFinder {
   /// Returns whether no record, container or file shows that a volume has ever been deployed, or that it has
   /// not.
   bool has_no_trace(const model::Relocation& relocation) const {
-    if (!draft_.record.ledger.empty() || !recorded_hosts(relocation.volume).empty()) return false;
+    if (!has_no_history() || !recorded_hosts(relocation.volume).empty()) return false;
     const auto has_held_it = [&](const auto& old) {
       return has_departed(old) || draft_.is_filled(old) || is_mounted(old);
     };
@@ -467,7 +470,7 @@ class MoveFinder {
     for (const auto& old : relocation.from) {
       // Any deployment writes a record, from which the next one would conclude that an unknown host has no
       // data.
-      const bool is_unknown = !is_declared_host(old.host) && draft_.record.ledger.empty();
+      const bool is_unknown = !is_declared_host(old.host) && has_no_history();
       if (is_unknown && recorded_hosts(name).empty()) return refuse_unverifiable_move(name, old);
       if (has_departed(old) || (!is_deployed && !is_unknown)) continue;
       if (const auto blocker = find_blocker(name, old); !blocker.empty()) refuse_move(old, blocker);

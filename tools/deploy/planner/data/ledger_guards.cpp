@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/deploy/planner/data/data_moves.h"
 #include "tools/plan/conflicts.h"
 #include "tools/plan/suppressions.h"
 
@@ -26,22 +27,32 @@ std::vector<std::string> new_hosts_of(const Draft& draft, const std::string& ser
   return hosts;
 }
 
-/// Returns whether a host has lost what the record says about a service, as after a reinstallation.
+/// Returns whether a host lacks what the record says about a service: it was reinstalled, or its name has
+/// passed to another machine. A machine that is taken over under a new name still has its containers.
 bool is_blank(const Draft& draft, const std::string& host, const std::string& service) {
   const auto* identity = draft.find<IdentityReport>(host);
-  return identity != nullptr && identity->record.empty() &&
+  if (identity == nullptr) return false;
+  const auto* declared = draft.scope.cluster.find_service(service);
+  const bool is_taken_over =
+      identity->action == Report::Action::take_over && declared != nullptr && !declared->job;
+  return (identity->record.empty() || is_taken_over) &&
          std::ranges::count(new_hosts_of(draft, service), host) > 0;
 }
 
-/// Adds the data of the containers whose services no record knows, as after a run of their scripts by hand.
-void add_unrecorded_data(const Draft& draft, ledger::Ledger& entries) {
+/// Returns the entries of the containers with data whose services the record does not have on that host, as
+/// after a run of their scripts by hand, or a swap of two addresses.
+ledger::Ledger unrecorded_entries(const Draft& draft) {
   const auto& next = draft.scope.cluster.ledger;
+  const ledger::Renames renames(draft.record.ledger, next);
+  std::map<std::string, std::string> former_names;
+  for (const auto& [former, now] : renames.hosts()) former_names[now] = former;
+
+  ledger::Ledger entries;
   for (const auto& [host, report] : draft.reports) {
+    const auto& recorded_name = former_names.contains(host) ? former_names.at(host) : host;
     for (const auto* container : report.all<ContainerReport>()) {
       const std::string& service = container->service;
-      if (ledger::find_workload(draft.record.ledger, service) != nullptr || container->volumes.empty()) {
-        continue;
-      }
+      if (container->volumes.empty() || draft.record.places(service, recorded_name)) continue;
       entries.insert({.workload = service, .kind = Kind::host, .host = host});
       if (ledger::runs_on(next, service, host)) continue;  // its script compares the mounts
       for (const auto& volume : container->volumes) {
@@ -55,17 +66,66 @@ void add_unrecorded_data(const Draft& draft, ledger::Ledger& entries) {
       }
     }
   }
+  return entries;
 }
 
 /// Returns the ledger that the hosts have, as far as the record and their reports show.
 ledger::Ledger deployed_ledger(const Draft& draft) {
+  const auto unrecorded = unrecorded_entries(draft);
   auto entries = draft.record.ledger;
-  add_unrecorded_data(draft, entries);
-  // Such a host has no copy that could make up for one that leaves.
+  // A blank host has no copy that could make up for one that leaves. Its data is lost, unless it turns up
+  // on another host.
   std::erase_if(entries, [&](const Entry& entry) {
-    return entry.kind == Kind::host && is_blank(draft, entry.host, entry.workload);
+    const bool has_turned_up =
+        entry.is_data() && std::ranges::count(ledger::entries_of(unrecorded, entry.workload, Kind::data),
+                                              entry.name, &Entry::name) > 0;
+    return (entry.kind == Kind::host || has_turned_up) && is_blank(draft, entry.host, entry.workload);
   });
+  entries.insert(unrecorded.begin(), unrecorded.end());
   return entries;
+}
+
+/// Returns whether only its host says that there is such data, although a record exists.
+bool is_only_reported(const Entry& data, const Draft& draft) {
+  const auto& record = draft.record;
+  const auto is_same = [&](const Entry& one) {
+    return one.is_data() && one.host == data.host && one.name == data.name;
+  };
+  return record.serial > 0 && !record.is_remembered && std::ranges::none_of(record.ledger, is_same);
+}
+
+/// Returns whether data has another copy, which a deployment has recorded, where its service is to run.
+bool has_recorded_rival(const Conflict& conflict, const ledger::Ledger& deployed, const Draft& draft) {
+  return conflict.actual != nullptr && deployed.contains(*conflict.actual) &&
+         is_only_reported(conflict.lost, draft);
+}
+
+/// Returns what the user has to do instead of declaring a move, for the data that cannot move yet.
+std::map<model::DataLocation, std::string> find_obstacles(const std::vector<Conflict>& conflicts,
+                                                          const ledger::Ledger& deployed,
+                                                          const Draft& draft) {
+  std::map<model::DataLocation, std::string> obstacles;
+  for (const auto& conflict : conflicts) {
+    const auto& [lost, expected, actual] = conflict;
+    if (!lost.is_data() || lost.is_on_scheduler() || actual == nullptr) continue;
+    const auto* identity = draft.find<IdentityReport>(lost.host);
+    if (has_recorded_rival(conflict, deployed, draft)) {
+      const model::Relocation leave{actual->name, model::Relocation::Action::leave, {actual->location()}};
+      obstacles[lost.location()] = fmt::format(
+          "`{0}` was started on {1} without a deployment, so its data there may be the newest; to keep that, "
+          "let it run on {1}, and add `{2}` to volume `{3}`",
+          expected.workload, lost.host, leave.text(), actual->name);
+    } else if (!deployed.contains(*actual) && draft.scope.hosts.contains(lost.host) && identity != nullptr &&
+               !identity->record.empty() &&
+               draft.find<ContainerReport>(lost.host, lost.workload) == nullptr &&
+               users_of(draft, lost.host, {lost.value}).empty()) {
+      obstacles[lost.location()] = fmt::format(
+          "to take the data along, first deploy `{}` to {} with its data in `{}` again, because a move needs "
+          "its container; then repeat this change",
+          expected.workload, lost.host, lost.value);
+    }
+  }
+  return obstacles;
 }
 
 /// Returns whether this deployment or an earlier one takes the data to its new place, or it is there already.
@@ -79,12 +139,17 @@ bool is_moved(const Entry& data, Draft& draft) {
 }
 
 /// Refuses the conflicts in which a service leaves a host, and names the option that takes its data along.
-void refuse_departures(const std::vector<Conflict>& conflicts, Draft& draft) {
-  std::map<std::pair<std::string, std::string>, Names> volumes;  // by service and host
-  for (const auto& [lost, expected, actual] : conflicts) {
+void refuse_departures(const std::vector<Conflict>& conflicts, const ledger::Ledger& deployed, Draft& draft) {
+  std::map<std::pair<std::string, std::string>, Names> volumes;           // by service and host
+  std::map<std::pair<std::string, std::string>, Draft::Remedy> remedies;  // where `--move` would be refused
+  for (const auto& conflict : conflicts) {
+    const auto& [lost, expected, actual] = conflict;
     if (!lost.is_data() || lost.is_on_scheduler()) continue;
     if (ledger::runs_on(draft.scope.cluster.ledger, expected.workload, expected.host)) continue;
     volumes[{expected.workload, lost.host}].insert(lost.name);
+    if (!is_only_reported(lost, draft)) continue;
+    remedies[{expected.workload, lost.host}] =
+        has_recorded_rival(conflict, deployed, draft) ? Draft::Remedy::none : Draft::Remedy::declared_move;
   }
   for (const auto& [key, names] : volumes) {
     const auto& [name, host] = key;
@@ -95,7 +160,8 @@ void refuse_departures(const std::vector<Conflict>& conflicts, Draft& draft) {
     } else {
       const auto problem = fmt::format("{} would start on {} without its data on {}", name,
                                        backend::describe_hosts(hosts), host);
-      draft.guard_data(host, names, problem, remedy_for(*service));
+      const bool is_restricted = remedies.contains(key) && remedy_for(*service) == Draft::Remedy::move;
+      draft.guard_data(host, names, problem, is_restricted ? remedies.at(key) : remedy_for(*service));
     }
   }
 }
@@ -113,6 +179,7 @@ void guard_blank_hosts(const ledger::Ledger& deployed, Draft& draft) {
     if (service == nullptr || !service->keeps_data || !is_blank(draft, entry.host, service->name)) continue;
     const auto has_copy = [&](const auto& host) { return has_container(draft, host, service->name); };
     if (service->is_gated && std::ranges::any_of(service->hosts, has_copy)) continue;
+    if (draft.scope.overrides.empty_volumes.contains({entry.host, old.name})) continue;
     if (!is_moved(old, draft)) volumes[{service->name, entry.host}].insert(old.name);
   }
   for (const auto& [key, names] : volumes) {
@@ -145,14 +212,15 @@ void guard_ledger(const Names& deployed, const Target* target, Draft& draft) {
     return !deployed.contains(conflict.expected.workload) ||
            (conflict.lost.is_data() && is_moved(conflict.lost, draft));
   });
-  refuse_departures(conflicts, draft);
+  refuse_departures(conflicts, before, draft);
   guard_blank_hosts(before, draft);
   for (const auto& sentence : ledger::describe_former_destinations(before, after)) {
     draft.plan.notes.push_back(sentence);
   }
   if (target == nullptr) return;
 
-  const diff::LedgerChange change{before, after, target->cluster.model};
+  const diff::LedgerChange change{before, after, target->cluster.model,
+                                  find_obstacles(conflicts, before, draft)};
   // The planner has refused a declared move that it cannot do, and has given the reason.
   if (!draft.plan.refusals.empty()) diff::drop_declared_moves(change, conflicts);
   DiagnosticSink sink;

@@ -80,7 +80,7 @@ class HandoverOrder {
       if (step.is<StopService>()) stopping_[step.name()].insert(position);
       if (step.is<ConfirmRoutes>()) confirming_[step.name()].insert(position);
       if (step.is<UpdateService, StopService, RemoveService>()) {
-        containers_[{step.name(), step.host}] = position;
+        containers_.try_emplace({step.name(), step.host}, position);  // a stop precedes the removal
       }
     }
   }
@@ -191,10 +191,11 @@ class HandoverOrder {
 
   void require_transfer(const Transfer& transfer) {
     const auto giver = containers_.at({transfer.giver, transfer.host});
-    const auto taker = containers_.at({transfer.taker, transfer.host});
+    const auto taker = containers_.at({transfer.taker, transfer.taker_host});
     for (auto& step : stages_[giver]) {
       if (step.host != transfer.host) continue;
-      step.details.push_back(fmt::format("{} takes its {}", transfer.taker, transfer.resource));
+      const auto place = transfer.taker_host == transfer.host ? "" : " on " + transfer.taker_host;
+      step.details.push_back(fmt::format("{}{} takes its {}", transfer.taker, place, transfer.resource));
     }
     if (precedence_.require(giver, taker)) {
       transfers_.emplace(giver, taker);
@@ -357,6 +358,7 @@ class HandoverOrder {
   /// Returns whether a transfer may be completed on one host before it begins on the next.
   bool can_alternate(Position giver, Position taker) const {
     if (!transfers_.contains({giver, taker}) || !holds_.empty()) return false;
+    if (ledger::is_single(cluster_.ledger, stages_[taker].front().name())) return false;
     for (const auto position : {giver, taker}) {
       const auto* service = cluster_.find_service(stages_[position].front().name());
       if (service != nullptr && (service->is_gated || service->has_builtin_gate)) return false;

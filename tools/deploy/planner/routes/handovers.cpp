@@ -22,6 +22,10 @@ class HandoverPlanner {
 
   Handovers run() && {
     for (const auto& transfer : reported_transfers()) plan_transfer(transfer);
+    for (const auto& succession : draft_.successions) {
+      stop_first(succession.giver, succession.host);
+      result_.transfers.push_back(succession);
+    }
     for (const auto& proxy : cluster_.services) {
       if (proxy.is_proxy) plan_proxy(proxy);
     }
@@ -55,6 +59,16 @@ class HandoverPlanner {
     }
   }
 
+  /// Stops a container that is removed later, so that a failure can still bring it back.
+  void stop_first(const std::string& name, const std::string& host) {
+    if (!stopped_.insert({name, host}).second) return;
+    const auto* container = draft_.find<ContainerReport>(host, name);
+    const bool was_running =
+        container == nullptr || (container->health != "exited" && container->health != "created");
+    draft_.steps.push_back({StopService{name, was_running}, host, "stop"});
+    postpone_removals(name);
+  }
+
   // --- Ports and volumes ---
 
   std::vector<Transfer> reported_transfers() const {
@@ -65,14 +79,15 @@ class HandoverPlanner {
       if (line == nullptr || scope_.service(step.name()).job) continue;  // a job takes nothing over
       for (const auto& blocker : line->blockers) {
         const auto space = blocker.find(' ');
-        transfers.push_back({step.host, blocker.substr(0, space), step.name(), blocker.substr(space + 1)});
+        transfers.push_back(
+            {step.host, blocker.substr(0, space), step.host, step.name(), blocker.substr(space + 1)});
       }
     }
     return transfers;
   }
 
   void plan_transfer(const Transfer& transfer) {
-    const auto& [host, giver, taker, resource] = transfer;
+    const auto& [host, giver, taker_host, taker, resource] = transfer;
     const auto* service = cluster_.find_service(giver);
     const bool stays = service != nullptr && service->runs_on(host);
     if (!changes(giver, host)) {
@@ -81,10 +96,7 @@ class HandoverPlanner {
           fmt::format("{} needs {}, which {} still has; {}", taker, resource, giver, hint_for(giver, host)));
     }
     // A gated service leaves only through its gate, in the stage of its update.
-    if (!stays && (service == nullptr || !service->is_gated) && stopped_.insert({giver, host}).second) {
-      draft_.steps.push_back({StopService{giver}, host, "stop"});
-      postpone_removals(giver);
-    }
+    if (!stays && (service == nullptr || !service->is_gated)) stop_first(giver, host);
     result_.transfers.push_back(transfer);
   }
 

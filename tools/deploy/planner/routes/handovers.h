@@ -6,14 +6,9 @@
 /// Plans the routes, ports and volumes that pass from one service to another. After each step of the plan:
 ///
 /// - each proxy sends requests only to containers that can serve them, in the sense of route_moves.h;
-/// - no two containers have the same port or exclusive volume, unless the source declares that.
+/// - no two containers have the same port or exclusive volume, unless the source declares that;
+/// - no single service runs beside its predecessor.
 namespace herdc::deploy {
-
-/// A port or a volume that `taker` needs, and that the running container of `giver` has on the same host.
-struct Transfer {
-  std::string host, giver, taker;
-  std::string resource;  ///< for display: "port 80/tcp"
-};
 
 /// The ports and volumes that pass between services, and the proxies whose routes change.
 struct Handovers {

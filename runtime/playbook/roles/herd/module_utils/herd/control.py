@@ -17,15 +17,17 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from . import plans, refusals
+from . import overrides, plans, refusals
 from .ancestry import check_ancestry
 from .cluster import Cluster, Refusal
 from .ledger_guards import check_ledger
+from .own_record import keep_own_record, read_own_record
 from .record_store import RecordStore
 from .removals import plan_removals
 from .reports import Members, Report, parse_reports, printable
 from .run import Examination, Run, Settings
 from .steps import find_steps, group_of
+from .way_back import describe_way_back
 
 __all__ = ["OPERATIONS", "Settings", "advance", "begin"]
 
@@ -44,7 +46,8 @@ def begin(settings):
     directory = Path(tempfile.mkdtemp(prefix="herd-ansible."))
     try:
         run = Run(Cluster(settings.tree), settings)
-        problems = list(refusals.find_invalid_inputs(run))
+        run.warnings += overrides.list_ignored(settings)
+        problems = [*overrides.list_refused(settings), *refusals.find_invalid_inputs(run)]
         if problems:
             raise Refusal(*problems)
         plans.plan_arrival(run, directory)
@@ -166,6 +169,7 @@ def accept(run, answers):
     if run.errors:
         return {}
 
+    run.own_record = read_own_record(run)
     run.steps = find_steps(run)
     problems = check_ledger(run)
     problems += refusals.find_unsafe_changes(run)
@@ -248,6 +252,7 @@ def list_missing_pins(run):
 def conclude(run, answers):
     """The answers are those of `judge` or `report`, and the calls that have stopped the rollout."""
     done, updated, stopped, failures = [], [], [], []
+    failed_hosts = {answer["item"] for answer in answers if answer["operation"] not in ("judge", "report")}
     for answer in answers:
         host = answer["item"]
         if answer["operation"] not in ("judge", "report"):
@@ -266,15 +271,16 @@ def conclude(run, answers):
         return {}
 
     is_stopped = bool(run.errors)
+    record, records = RecordStore(run).finish(done, is_stopped)
+    keep_own_record(run, record)
     if is_stopped:
         run.errors += stopped
         places = [f"{name} on {host}" for host, name in sorted(updated)]  # Ansible's order of the hosts varies
-        run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. To go back, revert the commit "
-                          "and run the playbook.")
+        way_back = describe_way_back(run, record.ledger, failed_hosts)
+        run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. {way_back}")
     elif failures:
         run.errors += [*failures, "All selected hosts have the new version, but the cluster is not healthy."]
 
-    records = RecordStore(run).finish(done, is_complete=run.is_complete and not is_stopped)
     for host, plan in run.plans.items():
         has_old_images = any(step.host == host and step.report["image"] for step in run.steps)
         has_old_images |= any(copy.host == host and not copy.launcher for copy in run.removals)
@@ -296,6 +302,7 @@ def summarize(run):
         lines = [*run.errors, "Nothing was changed."]
     else:
         lines = [*run.notes, *run.omissions, *run.errors]
+    lines = [*run.warnings, *(overrides.name_variables(line, run.settings) for line in lines)]
     return {"lines": list(dict.fromkeys(map(printable, lines))), "has_failed": bool(run.errors or run.omissions)}
 
 

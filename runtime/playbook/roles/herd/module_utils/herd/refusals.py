@@ -1,4 +1,5 @@
 """The changes that the playbook refuses. Each function yields lines for the user; ledger_guards.py protects data."""
+from .overrides import explain_script_options
 from .steps import checked_members
 
 # The kinds of reports that the playbook understands, each with its actions other than `keep`. All others are refused.
@@ -79,6 +80,8 @@ def find_errors(run):
         is_blocker = report["kind"] in ("setup", "service", "agent", "app", "job") or host not in run.cluster.machines
         if report["error"] and is_blocker and report["resource"] not in run.cluster.unpinned:
             yield f"{host}: {report['resource'] or report['kind']}: {report['error']}"
+            if report["kind"] == "service":
+                yield from explain_script_options(report["resource"], report["error"])
 
 
 def find_outdated_secrets(run):
@@ -134,9 +137,9 @@ def find_planned_changes(run):
         elif kind not in SUPPORTED or report.action not in ["keep", *SUPPORTED[kind]]:
             yield f"{subject}: the playbook does not support `{kind}: {report.action}`."
 
-        # removals.py stops an undeclared service whose port passes on.
+        # removals.py stops an undeclared service whose port or volume passes on.
         for giver, resource in (blocker.split(" ", 1) for blocker in report["blockers"]):
-            if not resource.startswith("port ") or giver in [one.name for one in run.declared_on(host, "service")]:
+            if giver in [one.name for one in run.declared_on(host, "service")]:
                 yield (f"{subject}: it takes {resource} from {giver}; to split this change, first make {giver} give "
                        "that up.")
         for name in report["losers"]:

@@ -63,9 +63,9 @@ def find_copies(run):
                 yield Copy(name, host, any(report["running"] for report in containers), has_data)
         if knows_containers(run, host) or host in run.blank or host in run.cluster.retired:
             continue
-        for workload, kind, _, recorded_host, *_ in run.recorded:
-            if kind == "host" and recorded_host == host and workload not in declared:
-                yield Copy(workload, host)
+        recorded = {entry.workload for entry in (*run.recorded, *run.possible)
+                    if entry.kind == "host" and entry.host == host}
+        yield from (Copy(name, host) for name in sorted(recorded.difference(declared)))
 
     for launcher in run.cluster.of_kind("launcher"):
         for host in launcher.selected_hosts:
@@ -88,28 +88,30 @@ def workloads_in(ledger):
 def find_heirs(run, copy):
     """Returns the workloads that take over the work of a copy: one with its name, or else new ones with its image."""
     images, _ = workloads_in(run.cluster.ledger.of_kind("workload"))
-    former_images, _ = workloads_in(run.recorded)
+    deployed, _ = workloads_in(run.recorded)
+    former_images, _ = workloads_in([*run.recorded, *run.possible])
     if copy.name in images:
         return [copy.name]
-    return [name for name in images if name not in former_images and images[name] == former_images.get(copy.name)]
+    return [name for name in images if name not in deployed and images[name] == former_images.get(copy.name)]
 
 
 def find_successors(run, copy):
-    """Returns the steps that must not run beside a copy. `guard_single_service` in herdc refuses the same changes."""
+    """Returns the steps that must not run beside a copy. leftovers.cpp in herdc is the twin of this rule."""
     if copy.launcher:
         return []
     images, singles = workloads_in(run.cluster.ledger.of_kind("workload"))
-    _, former_singles = workloads_in(run.recorded)
+    _, former_singles = workloads_in([*run.recorded, *run.possible])
     if copy.name in images:
         rivals = singles & {copy.name}
     elif copy.name in former_singles:  # if its image has changed with its name, it may have become any of them
-        rivals = singles.intersection(find_heirs(run, copy)) or singles
+        heir_images = {images[name] for name in singles.intersection(find_heirs(run, copy))}
+        rivals = {name for name in singles if images[name] in heir_images} or singles
     else:
         rivals = set()
 
     def is_successor(step):
-        takes_port = any(blocker.startswith(f"{copy.name} port ") for blocker in step.report["blockers"])
-        return (takes_port and step.host == copy.host) or (step.name in rivals and not step.report["running"])
+        is_blocked = any(blocker.startswith(f"{copy.name} ") for blocker in step.report["blockers"])
+        return (is_blocked and step.host == copy.host) or (step.name in rivals and not step.report["running"])
 
     services = [step for step in run.steps if step.resource.kind == "service" and not step.resource.job]
     return list(filter(is_successor, services))

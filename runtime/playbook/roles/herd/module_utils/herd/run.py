@@ -30,6 +30,8 @@ class Settings:
     service_options: dict = dataclasses.field(default_factory=dict)
     provision_options: dict = dataclasses.field(default_factory=dict)
     launch_options: dict = dataclasses.field(default_factory=dict)
+    set_overrides: list = ()  # those with a value from any source; the members above have only that of -e
+    state_directory: str = ""  # of herdc on the control node
 
 
 @dataclasses.dataclass
@@ -69,10 +71,13 @@ class Run:
         self.revision = ""  # of this checkout, in Base64
         self.is_accepted = False
         self.recorded = []  # the entries of the ledger that the hosts have recorded
+        self.possible = []  # those of the containers that may exist besides
+        self.own_record = None  # see own_record.py
         self.steps = []
         self.copies = []  # what the commit no longer has; see removals.py
         self.removals = []  # those that this run removes or stops
         self.notes = []
+        self.warnings = []  # unlike the notes, they are also shown with a refusal
         self.errors = []  # they stop the run
         self.omissions = []  # they only make it fail at its end
 
