@@ -125,11 +125,12 @@ Deployment::Names missing_builds_of(const model::Model& model, const Deployment:
 void add_launcher(const model::Model& model, const Deployment& deployment,
                   const Deployment::Launcher& launcher, const Tags& tags, Document& resources) {
   Words workloads, command = {launcher.engine + "/launch.sh"};
-  Deployment::Names secrets;
+  Deployment::Names secrets, images;
   for (const auto& [name, workload] : launcher.workloads) {
     if (deployment.unpinned.contains(name)) continue;
     workloads.push_back(name);
     secrets.insert(workload.secrets.begin(), workload.secrets.end());
+    for (const auto& image : workload.images) images.insert(image.name);
   }
   const bool is_partial = workloads.size() < launcher.workloads.size();
   std::ranges::copy(launcher.arguments, std::back_inserter(command));
@@ -138,6 +139,7 @@ void add_launcher(const model::Model& model, const Deployment& deployment,
   const auto missing_builds = missing_builds_of(model, launcher, workloads);
   Resource resource("launcher", launcher.name, launcher.span);
   if (!missing_builds.empty()) resource.list("missing_builds", missing_builds);
+  if (!images.empty()) resource.list("images", images);
   resource.list("hosts", launcher.hosts, launcher.hosts_span)
       .list("files", Words{launcher.engine, "runtime"})
       .list("command", command)
@@ -215,6 +217,20 @@ Document describe_secrets_with_source(const model::Model& model, const Deploymen
   return names;
 }
 
+/// Lists the images whose recorded build may be older than their code, if there are any.
+void add_accepted_builds(const model::Model& model, Document& root) {
+  std::map<std::string, Span> images;
+  for (const auto& suppression : model.plan_suppressions) {
+    if (suppression.code == code_text(catalog::image_out_of_date.code)) {
+      images.emplace(suppression.declaration, suppression.region);
+    }
+  }
+  if (images.empty()) return;
+  auto& names = root.put("may_be_outdated", Document::array(root.span));
+  names.on_one_line = true;
+  for (const auto& [name, span] : images) names.add(Document::string(name, span));
+}
+
 void add_setup(const model::Model& model, model::DeclId id, Document& resources) {
   const auto& group = model[id];
   Words hosts;
@@ -255,6 +271,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   }
 
   if (deployment.requires_missing_pin) root.put("requires_missing_pin", Document::boolean(true, span));
+  add_accepted_builds(model, root);
 
   if (const auto tunnel = topology::encryption_of(model)) {
     root.put("encryption", describe_tunnel(model, tunnel));

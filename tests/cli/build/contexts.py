@@ -29,6 +29,15 @@ case "$1 $2" in
     printf 'sha256:%012d%052d' "$$" 0 >"$2" ;;
 esac
 """
+OUTDATED_IMAGES = "bash generated/demo/ansible/roles/herd/files/outdated_images.sh generated/demo app"
+# Prints why the playbook refuses a run with the tag $TAG, before it contacts a host.
+REFUSALS = """python3 -B - <<'END'
+import os, sys
+sys.path.insert(0, "generated/demo/ansible/roles/herd/module_utils")
+from herd import cluster, refusals, run
+settings = run.Settings("generated/demo", ["ops1"], tags=[os.environ["TAG"]])
+print(*refusals.find_invalid_inputs(run.Run(cluster.Cluster(settings.tree), settings)))
+END"""
 CANARY = base64.b64encode(b"this is not a real key").decode()
 
 
@@ -72,6 +81,7 @@ class Contexts(Case):
         self.assert_code(plan, 0)
         self.assert_code(script, 0)
         self.assertEqual("HERD7047" in plan.err, "out of date" in script.out, f"{plan}\n{script}")
+        self.assertEqual("HERD7047" in plan.err, "outdated app" in self.herdc(shell=OUTDATED_IMAGES).out)
         return "HERD7047" in plan.err
 
     def context(self):
@@ -102,6 +112,31 @@ class Contexts(Case):
             self.assertTrue(self.is_out_of_date())
             self.assert_code(self.herdc("build", "--check"), 0)
         self.assertEqual(os.listdir(self.directory / CONTEXT), ["Dockerfile"])
+
+    def test_the_playbook_refuses_a_selected_service_with_old_code(self):
+        def refusals(tag="all"):
+            result = self.herdc(shell=REFUSALS, TAG=tag)
+            self.assert_code(result, 0)
+            return result.out.strip()
+
+        users = ('image child { base = app, steps = [{ run = "true" }] }\n'
+                 'service api { image = child, on = "ops1", memory = 64MiB, cpus = 0.1 }\n')
+        self.cluster(more=IMAGE + users)
+        self.record()
+        self.assertEqual(refusals(), "")
+        for name in "app/main.js", "app/Dockerfile.dockerignore":
+            added = self.write(name, "new")
+            self.assertIn("api would run old code", refusals())
+            self.assertEqual(refusals("herd-web"), "")
+            added.unlink()
+
+        self.write("app/main.js", "new")
+        (self.directory / "app").rename(self.directory / "elsewhere")
+        self.assertEqual(refusals(), "")
+        (self.directory / "elsewhere").rename(self.directory / "app")
+        self.cluster(more=IMAGE + users.replace("] }", '], allow HERD7047 because "it is released monthly" }'))
+        self.assert_code(self.herdc("build"), 0)
+        self.assertEqual(refusals(), "")
 
     def test_the_checks_warn_about_an_outdated_build_unless_builds_are_signed(self):
         def assert_warnings(count):

@@ -1,4 +1,5 @@
 """The changes that the playbook refuses. Each function yields lines for the user; ledger_guards.py protects data."""
+from .outdated_code import find_outdated_code
 from .overrides import explain_script_options
 from .steps import checked_members
 
@@ -50,6 +51,7 @@ def find_invalid_inputs(run):
         yield f"{resource.name} would run a mutable tag, because herd.lock lacks the build or the digest of {images}."
     if unbuilt:
         yield "Run `herdc build --images`, or `herdc deploy` if the project signs its builds."
+    yield from find_outdated_code(run)
 
 
 def find_unsafe_changes(run):
