@@ -87,6 +87,7 @@ nav:
           - how-to/test.md
           - how-to/lint.md
           - how-to/ci.md
+          - how-to/app-repositories.md
           - how-to/ansible.md
           - how-to/merge.md
           - how-to/updates.md

@@ -357,8 +357,9 @@ void add_init(CLI::App& app, Options& options) {
       ->delimiter(',')
       ->allow_extra_args(false);
   auto* ci = app.add_option("--ci", options.ci,
-                            "Write a workflow that deploys each merge; the project may already exist")
-                 ->check(one_of({"github", "gitlab"}))
+                            "Write a workflow that deploys each merge, with herdc or with Ansible; the "
+                            "project may already exist")
+                 ->check(one_of({"github", "gitlab", "github-ansible", "gitlab-ansible"}))
                  ->type_name("SYSTEM");
   app.add_option("--env", options.choices.environment, "Environment that the workflow deploys")
       ->type_name("NAME")
@@ -418,8 +419,16 @@ void add_lock(CLI::App& app, Options& options) {
       ->excludes(refresh)
       ->excludes(update)
       ->excludes("--built");
+  app.add_option("--release", options.release,
+                 "Use this version of an image that the source names (NAME:TAG or NAME@DIGEST): edit the "
+                 "source, pin the image, and build")
+      ->check(
+          [](const std::string& image) { return image.empty() ? "expected NAME:TAG or NAME@DIGEST" : ""; })
+      ->type_name("IMAGE")
+      ->excludes(refresh, update)
+      ->excludes("--built", "--outdated");
   app.add_option("-o,--output", options.output,
-                 "Output directory that --built reads [default: generated, next to FILE]")
+                 "Output directory for --built and --release [default: generated, next to FILE]")
       ->type_name("DIR");
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
   add_color(app, options);

@@ -244,6 +244,11 @@ bool names_image(const std::string& written, const dockerfile::ImageName& name) 
   return parsed && written.ends_with(":" + name.tag) && parsed->text() == name.text();
 }
 
+Result<std::string> resolve_image(const dockerfile::ImageName& name, RegistryLogins& logins,
+                                  Environment& environment) {
+  return resolve_tag(name.text(), {logins, environment});
+}
+
 Result<TagState> query_tag(const dockerfile::ImageName& name, RegistryLogins& logins,
                            Environment& environment) {
   const Registries registries{logins, environment};

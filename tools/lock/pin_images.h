@@ -20,6 +20,10 @@ Status verify_pushed_build(const model::Build& build, RegistryLogins& logins, En
 /// Returns whether `--refresh` names the image `name`, in any spelling that Docker accepts.
 bool names_image(const std::string& written, const dockerfile::ImageName& name);
 
+/// Returns the digest that the tag of `name` has in its registry.
+Result<std::string> resolve_image(const dockerfile::ImageName& name, RegistryLogins& logins,
+                                  Environment& environment);
+
 /// What a registry has now.
 struct TagState {
   std::string digest;             ///< of one tag

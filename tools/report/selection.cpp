@@ -45,7 +45,8 @@ std::vector<std::string> candidates(std::size_t length) {
 
 Selection merge_selections(const Selection& upper, const Selection& lower) {
   return {upper.select ? upper.select : lower.select, upper.ignore ? upper.ignore : lower.ignore,
-          upper.error_on ? upper.error_on : lower.error_on};
+          upper.error_on ? upper.error_on : lower.error_on,
+          upper.builds_after_merge || lower.builds_after_merge};
 }
 
 std::set<int> enabled_optional_rules(const Selection& selection) {
@@ -75,6 +76,8 @@ std::string validate_error_on(const std::string& word) {
 }
 
 bool is_selected(const diagnostics::Code& code, const Selection& selection) {
+  // An image is always out of date between a change of its code and the merge.
+  if (selection.builds_after_merge && code.number == catalog::image_out_of_date.code.number) return false;
   return (!selection.select || names(selection.select, code)) && !names(selection.ignore, code);
 }
 
@@ -94,6 +97,7 @@ bool fails_check(const diagnostics::Diagnostic& diagnostic, const Selection& sel
 namespace {
 
 constexpr std::uint64_t max_bytes = 1u << 20;
+constexpr std::string_view after_merge_key = "build-after-merge";
 
 struct Key {
   std::string_view name;
@@ -110,10 +114,18 @@ Failure error_at(const toml::source_region& region, std::string_view message) {
 
 /// Reads one key of the `[check]` table into `selection`.
 Status read_setting(const toml::key& name, const toml::node& value, Selection& selection) {
+  if (name.str() == after_merge_key) {
+    if (!value.is_boolean()) {
+      return error_at(value.source(), fmt::format("`{}` must be true or false", after_merge_key));
+    }
+    selection.builds_after_merge = value.as_boolean()->get();
+    return success();
+  }
   const auto key = std::ranges::find(keys, name.str(), &Key::name);
   if (key == keys.end()) {
     std::vector<std::string> names;
     for (const auto& known : keys) names.emplace_back(known.name);
+    names.emplace_back(after_merge_key);
     const auto hint = suggest(std::string(name.str()), names, "expected one of").text;
     return error_at(name.source(), fmt::format("unknown setting `{}`; {}", name.str(), hint));
   }

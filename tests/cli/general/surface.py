@@ -8,7 +8,7 @@ from herdc import Case, main
 # rejected commands and options.
 SURFACE = {
     "commands": 35,
-    "options": 97,
+    "options": 98,
     "fields": 609,
     "diagnostic codes": 505,
 }

@@ -65,6 +65,7 @@ int update_lock(const Project& project, const Options& options, Environment& env
 int run_lock(const Options& options, Environment& environment) {
   if (options.built) return run_lock_built(options, environment);
   if (options.outdated) return run_lock_outdated(options, environment);
+  if (!options.release.empty()) return run_lock_release(options, environment);
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   auto compile_only = options;
