@@ -87,9 +87,29 @@ void report_outdated(const StagedDifferences& found, const output::Manifest& man
   }
 }
 
-/// Reports what `herdc build` would change in a checkout of the index.
+/// Reports the generated files that `herdc build` would refuse to overwrite, because they were edited.
+void report_edited(const StagedDifferences& found, const output::Manifest& manifest, const std::string& root,
+                   GitIndex& index, DiagnosticSink& sink) {
+  const auto files = index.files(root, GitIndex::Scope::tracked);
+  std::vector<std::string> edited;
+  for (const auto& path : found.changed) {
+    if (path == output::manifest_name) continue;
+    const auto bytes = files->read(path, output::max_file_bytes);
+    if (!bytes || output::provenance(manifest, path, *bytes) == output::Provenance::unknown) {
+      edited.push_back(path);
+    }
+  }
+  if (edited.empty()) return;
+  sink.report(catalog::commit_outdated, {}, root,
+              "has manual edits, which would stop the build after the merge")
+      .with_note({}, fmt::format("{} edited: {}", edited.size(), backend::abbreviated_list(edited)))
+      .with_hint("restore these files from git, and change the source instead");
+}
+
+/// Reports what `herdc build` would change in a checkout of the index. If a job `builds_after_merge`, reports
+/// only what would stop that job.
 void check_staged_output(const Project& project, CompiledProject& run, const std::string& directory,
-                         GitIndex& index) {
+                         GitIndex& index, bool builds_after_merge) {
   const auto& c = run.compilation;
   auto build_command = "herdc build " + artifact::posix_word(path_in(project, project.entry));
   if (directory != path_in(project, "generated")) build_command += " -o " + artifact::posix_word(directory);
@@ -99,7 +119,7 @@ void check_staged_output(const Project& project, CompiledProject& run, const std
   if (const auto lock = path_in(project, pipeline::lock_file); index.is_external(lock)) {
     run.sink.report(catalog::commit_outdated, {}, lock, "is missing, because git ignores it")
         .with_hint(fmt::format("run `git add --force {}`", artifact::posix_word(lock)));
-  } else if (!(c.lock == c.lowered.lock)) {
+  } else if (builds_after_merge ? c.lock.conflicted : !(c.lock == c.lowered.lock)) {
     run.sink.report(catalog::commit_outdated, {}, lock, describe_stale_lock(c))
         .with_hint(fmt::format("run `{}` and `git add {}`", build_command, artifact::posix_word(lock)));
   }
@@ -111,7 +131,11 @@ void check_staged_output(const Project& project, CompiledProject& run, const std
     if (found.has_same_files()) {
       report_wrong_modes(found.wrong_mode, root, run.sink);
     } else if (const auto manifest = read_staged_manifest(root, index, run.sink)) {
-      report_outdated(found, *manifest, root, build_command, index, run.sink);
+      if (builds_after_merge) {
+        report_edited(found, *manifest, root, index, run.sink);
+      } else {
+        report_outdated(found, *manifest, root, build_command, index, run.sink);
+      }
     }
   }
 }
@@ -189,7 +213,10 @@ std::unique_ptr<CompiledProject> check_change(const Project& baseline, std::uniq
   }
   before.run->sink.take_since(0);
   const auto directory = std::filesystem::path(settings.output_directory).lexically_proximate(baseline.root);
-  note_outdated_output(baseline, settings.baseline, settings.compile, *before.run, directory.string(), notes);
+  if (!settings.compile.selection.builds_after_merge) {
+    note_outdated_output(baseline, settings.baseline, settings.compile, *before.run, directory.string(),
+                         notes);
+  }
   use_recorded_digests(*before.run);
   Traced after{.origins = {}, .run = std::move(run)};  // only the explanations of a preview need origins
   for (const auto& cluster : compare(before, after, {})) {
@@ -276,7 +303,8 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
   for (std::size_t i = 0; i < check.runs.size(); ++i) {
     auto& run = check.runs[i];
     if (run->sink.has_errors()) continue;
-    check_staged_output(project, *run, settings.output_directory, index);
+    check_staged_output(project, *run, settings.output_directory, index,
+                        settings.compile.selection.builds_after_merge);
     if (!baseline) {  // otherwise this is among the checks of the change
       if (const auto checked = check_builds(project, *run); !checked) return checked.failure();
       continue;

@@ -355,4 +355,5 @@ class PlainHook(Repository):
         self.assertIn("log\n**/*.herd\n", (self.directory / ".dockerignore").read_text())
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -5,7 +5,9 @@
 #include <ostream>
 
 #include "compiler/backend/api/build_secrets.h"
+#include "compiler/formats/artifact/advice.h"
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
@@ -33,6 +35,10 @@ constexpr std::string_view ssh_config_header =
     "UpdateHostKeys no\n"
     "StrictHostKeyChecking yes\n"
     "BatchMode yes\n";
+constexpr std::string_view playbook_secrets_file = "ci/secrets.yml";
+constexpr std::string_view playbook_secrets_header =
+    "# Where the playbook finds each secret that is not in the project's secrets file.\n"
+    "herd_secrets:\n";
 
 std::string ci_template(std::string_view name) {
   for (const auto& file : embedded::ci_templates) {
@@ -69,25 +75,48 @@ class CiSetup {
     }
     const auto signers = deploy::read_signers(project_);
     if (!signers) return signers.failure();
+    if (const auto fits = check_ansible(signers->has_value()); !fits) return fits;
     const auto public_key = create_key();
     if (!public_key) return public_key.failure();
 
     const auto ssh = export_ssh();
-    const std::map<std::string, std::string> files{
-        {workflow_path(), workflow()},
-        {"ci/install.sh", ci_template("install.sh")},
-        {"ci/deploy.sh", deploy_script()},
-        {"ci/ssh_config", std::string(ssh_config_header) + ssh.config},
-        {"ci/known_hosts", ssh.known_hosts}};
+    Files files{{workflow_path(), workflow()},
+                {"ci/install.sh", ci_template("install.sh")},
+                {"ci/ssh_config", std::string(ssh_config_header) + ssh.config},
+                {"ci/known_hosts", ssh.known_hosts}};
+    files.merge(uses_ansible() ? release_files() : Files{{"ci/deploy.sh", deploy_script()}});
     auto status = tools::write_new_files(files, project_.root, environment_);
-    if (status) status = write_signers(*signers, *public_key);
-    if (status) status = drop_builds_of_checkout();
+    if (status && !uses_ansible()) status = write_signers(*signers, *public_key);
+    if (status && !uses_ansible()) status = drop_builds_of_checkout();
     if (status) show_next_steps(ssh.unknown);
     return status;
   }
 
  private:
-  bool is_github() const { return options_.ci == "github"; }
+  using Files = std::map<std::string, std::string>;  ///< contents by path
+
+  bool is_github() const { return options_.ci.starts_with("github"); }
+  bool uses_ansible() const { return options_.ci.ends_with("-ansible"); }
+
+  const pipeline::Cluster& compiled() const {
+    return *std::ranges::find(compilation_.clusters, cluster_.name,
+                              [](const pipeline::Cluster& cluster) { return cluster.tree.name; });
+  }
+
+  /// Fails if the job that runs the playbook could not deliver the images.
+  Status check_ansible(bool signs_builds) const {
+    if (!uses_ansible()) return success();
+    const auto& model = compiled().model;
+    if (!model::ClusterView(model[model.cluster]).registry().exists()) {
+      return Failure{artifact::advice(
+          "the job keeps no images between its runs, so it needs a registry; set `registry` in "
+          "the `cluster` block, and run `herdc init --ci {}` again",
+          options_.ci)};
+    }
+    if (!signs_builds) return success();
+    return Failure{
+        fmt::format("the playbook cannot use signed builds; delete {} first", deploy::signers_file)};
+  }
 
   /// Creates the key of the deployment outside the project, unless an earlier run has. Returns its public
   /// key.
@@ -125,11 +154,8 @@ class CiSetup {
   /// Returns the sources of the secrets that CI delivers or builds with.
   std::map<std::string, deploy::Deployment::Secret> secret_sources() const {
     auto sources = cluster_.secrets;
-    for (const auto& cluster : compilation_.clusters) {
-      if (cluster.tree.name != cluster_.name) continue;
-      for (const auto& [id, context] : cluster.images.contexts) {
-        sources.merge(backend::build_secret_sources(cluster.model, id));
-      }
+    for (const auto& [id, context] : compiled().images.contexts) {
+      sources.merge(backend::build_secret_sources(compiled().model, id));
     }
     return sources;
   }
@@ -137,6 +163,7 @@ class CiSetup {
   /// Returns the names of the variables that the deployment needs from the secret store of the CI system.
   deploy::Names secret_variables() const {
     deploy::Names names = {"HERD_SSH_KEY", remote::key_variable};
+    if (uses_ansible()) names.insert("HERD_PUSH_TOKEN");
     for (const auto& [name, source] : secret_sources()) {
       if (!source.variable.empty()) names.insert(source.variable);
       if (!source.vault_file.empty()) names.insert("HERD_VAULT_PASSWORD");
@@ -152,7 +179,10 @@ class CiSetup {
       secrets.push_back(is_github() ? fmt::format("          {0}: ${{{{ secrets.{0} }}}}", name)
                                     : "#   " + name);
     }
-    auto text = ci_template(options_.ci + ".yml.in");
+    const std::string system = is_github() ? "github" : "gitlab";
+    const auto steps = ci_template(system + (uses_ansible() ? "-ansible.yml.in" : "-deploy.yml.in"));
+    auto text = replace_all(ci_template(system + ".yml.in"), "@STEPS@\n", steps);
+    text = replace_all(text, "@SYSTEM@", options_.ci);
     text = replace_all(text, "@SECRETS@", join(secrets, "\n"));
     text = replace_all(text, "@ENVIRONMENT@", shell_option("--env", options_.choices.environment));
     return replace_all(text, "@DIRECTORY@", json::quoted(location_.empty() ? "." : location_));
@@ -162,6 +192,29 @@ class CiSetup {
     const auto choices = shell_option("--env", options_.choices.environment) +
                          shell_option("--cluster", options_.remote.cluster);
     return replace_all(ci_template("deploy.sh.in"), "@CHOICES@", choices);
+  }
+
+  /// Returns the files that only the workflow for Ansible has. An existing herd.toml stays.
+  Files release_files() const {
+    // Without `--env`, the job would also build the environments whose secrets it lacks.
+    const bool has_environments = !tools::environments_of(compilation_.program).empty();
+    const auto environment = has_environments ? compiled().model.environment_label() : "";
+    auto script =
+        replace_all(ci_template("release.sh.in"), "@ENVIRONMENT@", shell_option("--env", environment));
+    Files files{
+        {"ci/release.sh", replace_all(script, "@TREE@", artifact::posix_word("generated/" + cluster_.name))}};
+    if (!has_settings_) files.emplace(tools::settings_file, ci_template(tools::settings_file));
+
+    std::string lookups;
+    for (const auto& [name, source] : cluster_.secrets) {
+      if (source.variable.empty()) continue;
+      lookups += fmt::format("  {}: \"{{{{ lookup('env', '{}') | string }}}}\"\n", json::quoted(name),
+                             source.variable);
+    }
+    if (!lookups.empty()) {
+      files.emplace(playbook_secrets_file, std::string(playbook_secrets_header) + lookups);
+    }
+    return files;
   }
 
   /// A new file also lists the user's own key, so that deployments from this machine keep working.
@@ -199,9 +252,24 @@ class CiSetup {
                        model::secrets_file_name(options_.choices.environment));
   }
 
+  void say(const std::string& line) const { environment_.out << printable(line) << "\n"; }
+
+  /// Lists what `release_files` could not write.
+  void show_ansible_steps() const {
+    for (const auto& [name, source] : cluster_.secrets) {
+      if (source.is_stored || !source.variable.empty()) continue;
+      say(fmt::format(
+          "next: add the secret {} to `herd_secrets` in {}, because the playbook ignores its source", name,
+          playbook_secrets_file));
+    }
+    if (!has_settings_) return;
+    say(fmt::format("next: add these settings to {}:", tools::settings_file));
+    for (const auto& line : split(trim(ci_template(tools::settings_file), "\n"), "\n")) say("  " + line);
+  }
+
   void show_next_steps(const std::vector<std::string>& unknown_hosts) const {
-    const auto say = [&](const std::string& line) { environment_.out << printable(line) << "\n"; };
     say("");
+    if (uses_ansible()) show_ansible_steps();
     if (!unknown_hosts.empty()) {
       say(
           fmt::format("next: verify the host keys of {}, which this machine does not know, and add them to "
@@ -223,6 +291,9 @@ class CiSetup {
         is_github() ? "secrets" : "protected variables"));
     say(fmt::format("  HERD_SSH_KEY: the contents of {}, which you can then delete", key_file_));
     say(fmt::format("  {}: {}", remote::key_variable, describe_vault_key()));
+    if (uses_ansible()) {
+      say("  HERD_PUSH_TOKEN: an access token that may push to the protected default branch");
+    }
     for (const auto& [name, source] : secret_sources()) {
       if (!source.variable.empty()) {
         say(fmt::format("  {}: the secret {}", source.variable, name));
@@ -235,6 +306,7 @@ class CiSetup {
       say("  HERD_VAULT_PASSWORD: the password of the vaults");
     }
     say("next: unless the runners have herdc, put the URL and the digest of its tarball into ci/install.sh");
+    if (uses_ansible()) return say("next: commit all files");
     say(fmt::format("next: run `{}`, and commit all files",
                     "herdc build" + shell_option("--env", options_.choices.environment)));
   }
@@ -247,6 +319,8 @@ class CiSetup {
   const std::string location_ = platform::find_location(project_.root);
   const bool has_gitlab_file_ =
       project_.files->status(join_path(path_to_top(location_), ".gitlab-ci.yml")).kind != FileKind::missing;
+  const bool has_settings_ =
+      project_.files->status(std::string(tools::settings_file)).kind != FileKind::missing;
   std::string key_file_;
 };
 

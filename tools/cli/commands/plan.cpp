@@ -311,6 +311,13 @@ class PlanCommand {
   int show_plan(diff::Preview& plan) {
     const auto now = std::make_shared<ProjectCheck>(now_->merge());
     const auto before = std::make_shared<ProjectCheck>(before_->merge());
+    if (const auto settings = tools::read_settings(*project_.files);
+        settings && settings->builds_after_merge) {
+      const tools::Selection after_merge{{}, {}, {}, true};
+      std::erase_if(now->found, [&](const auto& found) {
+        return !tools::is_selected(found.diagnostic.code, after_merge);
+      });
+    }
     const auto known = options_.verbose ? 0 : drop_known_warnings(*now, *before);
     std::erase_if(before->found, [](const auto& found) { return !is_of_comparison(found); });
     add_findings(*now, "", plan);
