@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/frontend/load/packages.h"
+#include "compiler/support/platform/git.h"
 #include "tools/plan/conflicts.h"
 #include "tools/project/generate.h"
 
@@ -140,16 +142,37 @@ void check_staged_output(const Project& project, CompiledProject& run, const std
   }
 }
 
+/// Adds the usual remedy to a failure of git to read `revision`.
+Failure with_fetch_advice(const Failure& failure, const std::string& revision) {
+  return {fmt::format("{}; in a partial clone, `git diff {}` fetches its files",
+                      split(failure.message, "\n").front(), artifact::posix_word(revision))};
+}
+
 /// A committed project, with the ignored files of the staged one, without which it may not compile. No check
 /// of a plan depends on the contents of its build contexts, so they are not read.
 class BaselineFiles : public FileSystem {
  public:
-  BaselineFiles(std::unique_ptr<FileSystem> committed, const Project& staged, const GitIndex& index)
-      : committed_(std::move(committed)), staged_(staged), index_(index) {}
+  BaselineFiles(std::unique_ptr<FileSystem> committed, std::string revision, const Project& staged,
+                const GitIndex& index)
+      : committed_(std::move(committed)), revision_(std::move(revision)), staged_(staged), index_(index) {}
 
   FileStatus status(const std::string& path) const override { return source_of(path).status(path); }
   Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
-    return source_of(path).read(path, max_bytes);
+    const auto& files = source_of(path);
+    if (const auto submodule = &files == committed_.get() ? "" : find_absent_submodule(path);
+        !submodule.empty()) {
+      failure_ =
+          Failure{fmt::format("its commit of the submodule {0} has not been fetched; run `git -C {0} fetch`, "
+                              "with `--unshallow` if that is a shallow clone",
+                              artifact::posix_word(path_in(staged_, submodule)))};
+    }
+    auto text = files.read(path, max_bytes);
+    if (text) return text;
+    const auto file = files.status(path);
+    if (file.kind == FileKind::regular && file.size <= max_bytes) {
+      failure_ = with_fetch_advice(text.failure(), revision_);
+    }
+    return text;
   }
   Result<std::vector<std::string>> list(const std::string& path) const override {
     auto names = source_of(path).list(path);
@@ -162,16 +185,35 @@ class BaselineFiles : public FileSystem {
     return names;
   }
   Result<std::string> read_link(const std::string& path) const override {
-    return source_of(path).read_link(path);
+    auto target = source_of(path).read_link(path);
+    if (!target && status(path).kind == FileKind::symlink) {
+      failure_ = with_fetch_advice(target.failure(), revision_);
+    }
+    return target;
   }
   Result<std::string> summary(const std::string&, std::string_view, const Summarize&) const override {
     return std::string();
   }
   std::string location() const override { return committed_->location(); }
 
+  /// Returns why a file that the commit has could not be read, if that has happened since the last call.
+  std::optional<Failure> take_failure() const { return std::exchange(failure_, std::nullopt); }
+
  private:
   bool is_external(const std::string& path) const {
     return index_.is_external(join_path(staged_.root, path));
+  }
+
+  /// Returns the submodule of the index that contains `path` if the commit lacks all its files, or else "".
+  std::string find_absent_submodule(const std::string& path) const {
+    for (auto directory = parent_path(path);
+         !directory.empty() && committed_->status(directory).kind == FileKind::missing;
+         directory = parent_path(directory)) {
+      const auto above =
+          parent_path(directory).empty() ? staged_.root : path_in(staged_, parent_path(directory));
+      if (index_.blobs_below(above).contains(base_name(directory))) return directory;
+    }
+    return "";
   }
 
   const FileSystem& source_of(const std::string& path) const {
@@ -180,8 +222,60 @@ class BaselineFiles : public FileSystem {
   }
 
   const std::unique_ptr<FileSystem> committed_;
+  const std::string revision_;
   const Project& staged_;
   const GitIndex& index_;
+  mutable std::optional<Failure> failure_;
+};
+
+/// The commit that a change is compared with. Only a first commit has none, and only one that git has
+/// reproduced exactly can be said not to compile. In any other case, passing would hide a loss of data.
+class Baseline {
+ public:
+  /// Leaves `project()` null before a first commit.
+  Status open(const Project& staged, const GitIndex& index, const std::string& revision, Notes& notes,
+              platform::Environment& environment) {
+    revision_ = revision;
+    auto committed = open_committed(staged, revision, gaps_, environment);
+    std::ranges::copy(std::exchange(gaps_, {}), std::back_inserter(notes));  // so far, only a rename
+    if (committed) {
+      auto files = std::make_unique<BaselineFiles>(std::move(committed->files), revision, staged, index);
+      files_ = files.get();
+      project_ = Project{committed->root, committed->entry, std::move(files)};
+    } else if (platform::precedes_first_commit(staged.root, revision, environment)) {
+      notes.push_back(
+          fmt::format("there is no commit `{}` to compare with, so the change is not checked", revision));
+    } else if (platform::commit_id(staged.root, revision, environment).empty()) {
+      return cannot_compare(
+          "git cannot find that commit; check its name, and fetch it, which in a shallow clone may need "
+          "`git fetch --unshallow`");
+    } else {
+      return cannot_compare(with_fetch_advice(committed.failure(), revision).message);
+    }
+    return success();
+  }
+
+  const Project* project() const { return project_ ? &*project_ : nullptr; }
+
+  /// Compiles the baseline of `now`. The result may have errors.
+  Result<Traced> compile(const CompileSettings& settings, const CompiledProject& now, Notes& notes) const {
+    files_->take_failure();  // the checks do not depend on what was read after the last compilation
+    auto traced = compile_baseline(*project_, revision_, settings, now, notes);
+    if (const auto failure = files_->take_failure()) return cannot_compare(failure->message);
+    if (traced.run->sink.has_errors() && !gaps_.empty()) return cannot_compare(join(gaps_, "; "));
+    std::ranges::copy(gaps_, std::back_inserter(notes));
+    return traced;
+  }
+
+ private:
+  Failure cannot_compare(std::string_view reason) const {
+    return {fmt::format("cannot compare the change with `{}`: {}", revision_, reason)};
+  }
+
+  std::string revision_;
+  Notes gaps_;  ///< one for each file that git could not reproduce exactly
+  std::optional<Project> project_;
+  const BaselineFiles* files_ = nullptr;  ///< those of `project_`
 };
 
 /// Sets the digest of each context to that of its recorded build. Returns false if there is no such build.
@@ -199,17 +293,21 @@ bool use_recorded_digests(CompiledProject& run) {
 }
 
 /// Runs the checks of a plan, and reports to the sink of `run`. Returns the compilation of `baseline`, whose
-/// sink has only their findings, or null if it has errors.
-std::unique_ptr<CompiledProject> check_change(const Project& baseline, std::unique_ptr<CompiledProject>& run,
-                                              const std::string& environment, CommitSettings settings,
-                                              Notes& notes) {
+/// sink has only their findings, or null if it has errors. Fails if it cannot be read.
+Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
+                                                      std::unique_ptr<CompiledProject>& run,
+                                                      const std::string& environment, CommitSettings settings,
+                                                      Notes& notes) {
   settings.compile.choices.environment = environment;
   settings.compile.today.clear();  // a suppression that has expired since then must not disable the checks
-  auto before = compile_baseline(baseline, settings.baseline, settings.compile, *run, notes);
+  auto compiled = committed.compile(settings.compile, *run, notes);
+  if (!compiled) return compiled.failure();
+  const auto& baseline = *committed.project();
+  auto& before = *compiled;
   if (before.run->sink.has_errors()) {
     notes.push_back(fmt::format("{} does not compile in {}, so the change is not checked",
                                 path_in(baseline, baseline.entry), settings.baseline));
-    return nullptr;
+    return std::unique_ptr<CompiledProject>();
   }
   before.run->sink.take_since(0);
   const auto directory = std::filesystem::path(settings.output_directory).lexically_proximate(baseline.root);
@@ -290,12 +388,9 @@ std::string find_missing_entry(const std::string& generated_directory, GitIndex&
 
 Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const CommitSettings& settings,
                                   Notes& notes, platform::Environment& environment) {
-  auto baseline = open_committed(project, settings.baseline, notes, environment);
-  if (baseline) {
-    baseline->files = std::make_unique<BaselineFiles>(std::move(baseline->files), project, index);
-  } else {
-    notes.push_back(fmt::format("there is no commit `{}` to compare with, so the change is not checked",
-                                settings.baseline));
+  Baseline baseline;
+  if (const auto opened = baseline.open(project, index, settings.baseline, notes, environment); !opened) {
+    return opened.failure();
   }
 
   auto check = check_project(project, settings.compile);
@@ -305,7 +400,7 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
     if (run->sink.has_errors()) continue;
     check_staged_output(project, *run, settings.output_directory, index,
                         settings.compile.selection.builds_after_merge);
-    if (!baseline) {  // otherwise this is among the checks of the change
+    if (baseline.project() == nullptr) {  // otherwise this is among the checks of the change
       if (const auto checked = check_builds(project, *run); !checked) return checked.failure();
       continue;
     }
@@ -313,8 +408,10 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
     if (use_recorded_digests(*run)) {
       if (const auto hashed = hash_contexts(project, *run, false); !hashed) return hashed.failure();
     }
-    if (auto before = check_change(*baseline, run, check.environments[i], settings, notes)) {
-      earlier.runs.push_back(std::move(before));
+    auto before = check_change(baseline, run, check.environments[i], settings, notes);
+    if (!before) return before.failure();
+    if (*before != nullptr) {
+      earlier.runs.push_back(std::move(*before));
       earlier.environments.push_back(check.environments[i]);
     }
   }

@@ -27,8 +27,8 @@ struct CommitSettings {
 };
 
 /// Works like `check_project`, and then compares herd.lock and the generated files in `index` with each
-/// compilation that has no error. It also runs the checks of `herdc plan`, or adds a note if the baseline is
-/// missing or does not compile. Fails if a build context cannot be read.
+/// compilation that has no error. It also runs the checks of `herdc plan`, or adds a note if this is a first
+/// commit or the baseline does not compile. Fails if the baseline or a build context cannot be read.
 Result<ProjectCheck> check_commit(const Project& project, platform::GitIndex& index,
                                   const CommitSettings& settings, Notes& notes,
                                   platform::Environment& environment);

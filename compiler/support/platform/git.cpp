@@ -329,7 +329,11 @@ std::unique_ptr<FileSystem> within_commit(std::unique_ptr<FileSystem> files, con
   return within_repository(std::move(files), location, [top, id, &notes, &environment] {
     const auto repository = GitRepository::open(top, environment);
     auto all = std::make_unique<RevisionFileSystem>(id, top, notes, environment);
-    return !repository || all->add({*repository, id, id + ":", true}) ? nullptr : std::move(all);
+    if (!repository || all->add({*repository, id, id + ":", true})) {
+      notes.push_back(fmt::format("git cannot list the files of {} outside of the project", id));
+      all.reset();
+    }
+    return all;
   });
 }
 
@@ -386,6 +390,26 @@ bool has_no_history(const std::string& directory, Environment& environment) {
     if (fs::exists(fs::symlink_status(path / ".git", ignored))) return false;
   }
   return true;
+}
+
+bool precedes_first_commit(const std::string& directory, const std::string& revision,
+                           Environment& environment) {
+  if (Regex("0{40}|0{64}").matches(revision) || has_no_history(directory, environment)) return true;
+  const auto repository = GitRepository::open(directory, environment);
+  if (!repository) return false;
+  const auto git = [&](const std::vector<std::string>& words) { return (*repository)->run(words); };
+  if (revision == "HEAD") {
+    // The first command fails for a damaged branch, and the second succeeds for one whose commit is missing.
+    return git({"symbolic-ref", "--quiet", "HEAD"}).exit_code == 0 &&
+           git({"rev-parse", "--verify", "--quiet", "HEAD"}).exit_code != 0;
+  }
+  if (!Regex(".+[~^]1?").matches(revision)) return false;
+  const auto child = find_commit(**repository, revision.substr(0, revision.find_last_of("~^")));
+  if (child.empty()) return false;
+  // Unlike `rev-list`, this shows the parents that a shallow clone has cut off.
+  const auto commit = git({"cat-file", "commit", child});
+  const auto headers = commit.output.substr(0, commit.output.find("\n\n"));
+  return commit.exit_code == 0 && headers.find("\nparent ") == std::string::npos;
 }
 
 bool is_modified(const std::string& directory, Environment& environment) {

@@ -146,7 +146,7 @@ class Traps(Remote):
 
     def test_the_hook(self):
         self.assert_harmless("check", "--staged")
-        self.assertIn("does not compile", self.assert_harmless("check", "--staged", "--from=HEAD~2").err)
+        self.assertIn("partial clone", self.assert_harmless("check", "--staged", "--from=HEAD~2", code=2).err)
         (self.directory / "a.conf").unlink()
         self.assert_harmless("check", "--staged")
 
