@@ -65,7 +65,7 @@ def describe(hosts, image, replication, volume, target, path, user, allow):
     if hosts:
         yield f"workload service - {image}" + (" single" if replication == "single" else "")
     else:
-        yield "workload app - any"
+        yield f"workload app - {image}"
     for one in hosts:
         yield f"host - {one} {one}.example.com"
     if volume:

@@ -124,15 +124,31 @@ class DataReport {
     }
     for (auto& [key, own] : by_workload) {
       const auto& workload = declaration_of(model_, key.second);
+      const auto mark = sink_.mark();
       if (workload.kind != schema::BlockType::service || own.front().lost.is_on_scheduler()) {
         report_scheduled(workload, own);
       } else {
         report_service(model::ServiceView(workload), own);
       }
+      explain_rename(workload, own, mark);
     }
   }
 
  private:
+  /// Adds a note to the errors since `mark` if the data is that of a removed workload.
+  void explain_rename(const model::Declaration& workload, const Conflicts& own, std::size_t mark) const {
+    Strings removed;
+    for (const auto& conflict : own) {
+      if (conflict.lost.workload != workload.name) removed.insert("`" + conflict.lost.workload + "`");
+    }
+    if (removed.empty()) return;
+    for (auto& error : sink_.take_since(mark)) {
+      sink_.add(std::move(error))
+          .with_note({},
+                     fmt::format("`{}` seems to take the place of {}", workload.name, enumerated(removed)));
+    }
+  }
+
   // --- Advice ---
 
   /// Returns the advice to write a `previous` block, which has all locations that the volume loses.

@@ -15,19 +15,6 @@ bool has_same_location(const Entry& one, const Entry& other) {
   return one.value == other.value && one.site == other.site && (!one.site.empty() || one.host == other.host);
 }
 
-bool is_job(const Ledger& ledger, const std::string& workload) {
-  const auto* entry = find_workload(ledger, workload);
-  return entry != nullptr && entry->subject == "job";
-}
-
-std::map<std::string, std::string> addresses_by_host(const Ledger& ledger) {
-  std::map<std::string, std::string> addresses;
-  for (const auto& entry : ledger) {
-    if (entry.kind == Kind::host) addresses[entry.host] = entry.value;
-  }
-  return addresses;
-}
-
 /// Returns the entry of `ledger` with the key of a `members` or `fixed` entry, or null.
 const Entry* find_key(const Ledger& ledger, const Entry& wanted) {
   const Entry first{wanted.workload, wanted.kind, wanted.subject, wanted.host};
@@ -56,6 +43,7 @@ class Comparison {
       auto expected = renames_.follow(lost);
       if (find_workload(after_, expected.workload) == nullptr) continue;
       if (expected.is_data()) expected.kind = Kind::data;
+      if (after_.contains(expected)) continue;
       const auto* actual = expected.is_data() ? find_mount(expected) : find_key(after_, expected);
       const Conflict conflict{lost, expected, actual};
       if (is_changed(conflict) && !is_excused(conflict)) found.emplace(expected, conflict);
@@ -173,109 +161,6 @@ std::vector<const Entry*> missing_in(std::vector<const Entry*> holdings,
 }
 
 }  // namespace
-
-class Renames::Finder {
- public:
-  Finder(const Ledger& before, const Ledger& after, Renames& found)
-      : before_(before), after_(after), found_(found) {}
-
-  void run() {
-    find_hosts();
-    for (const auto& entry : before_) {
-      if (find_workload(after_, entry.workload) != nullptr) continue;
-      if (entry.is_data()) find_heir(entry);
-      if (entry.kind == Kind::members) find_ensemble(entry);
-    }
-  }
-
- private:
-  void find_hosts() {
-    const auto old_addresses = addresses_by_host(before_), new_addresses = addresses_by_host(after_);
-    std::map<std::string, std::string> added;  // by address
-    for (const auto& [host, address] : new_addresses) {
-      if (!address.empty() && !old_addresses.contains(host)) added.emplace(address, host);
-    }
-    for (const auto& [host, address] : old_addresses) {
-      if (!new_addresses.contains(host) && added.contains(address)) {
-        found_.hosts_.emplace(host, added.at(address));
-      }
-    }
-  }
-
-  bool looks_like(const std::string& removed, const std::string& added) const {
-    const auto *old = find_workload(before_, removed), *now = find_workload(after_, added);
-    return old != nullptr && find_workload(before_, added) == nullptr && !old->value.empty() &&
-           old->subject == now->subject && old->value == now->value;
-  }
-
-  int likeness(const Entry& data, const Entry& candidate) const {
-    // A job that mounts the data, as a backup does, is not its new owner.
-    if (is_job(after_, candidate.workload) && !is_job(before_, data.workload)) return 0;
-    const auto old_mounts = entries_of(before_, candidate.workload, Kind::data);
-    const bool has_shared_it =
-        std::ranges::any_of(old_mounts, [&](const Entry& mount) { return has_same_location(mount, data); });
-    const bool is_in_place = has_same_location(found_.follow(data), candidate);
-    if (candidate.subject == data.subject && is_in_place) return 5;
-    if (candidate.name == data.name && has_shared_it) return 4;
-    if (candidate.subject == data.subject && looks_like(data.workload, candidate.workload)) return 3;
-    const bool gains_volume =
-        candidate.name == data.name && std::ranges::count(old_mounts, data.name, &Entry::name) == 0;
-    if (!gains_volume) return 0;
-    return is_in_place ? 2 : 1;
-  }
-
-  void find_heir(const Entry& data) {
-    const Entry* heir = nullptr;
-    int best = 0;
-    for (const auto& candidate : after_) {
-      if (const int score = candidate.kind == Kind::data ? likeness(data, candidate) : 0; score > best) {
-        best = score;
-        heir = &candidate;
-      }
-    }
-    if (heir == nullptr) return;
-    found_.heirs_.emplace(data, heir);
-    if (find_workload(before_, heir->workload) == nullptr) {
-      found_.workloads_.emplace(data.workload, heir->workload);
-    }
-  }
-
-  /// Only their clients would show which of several new ensembles is the successor, so this assumes the
-  /// worst.
-  void find_ensemble(const Entry& members) {
-    for (const auto& candidate : after_) {
-      if (candidate.kind != Kind::members || !looks_like(members.workload, candidate.workload)) continue;
-      if (candidate.value != members.value || !found_.workloads_.contains(members.workload)) {
-        found_.workloads_[members.workload] = candidate.workload;
-      }
-    }
-  }
-
-  const Ledger &before_, &after_;
-  Renames& found_;
-};
-
-Renames::Renames(const Ledger& before, const Ledger& after) {
-  Finder(before, after, *this).run();
-}
-
-const std::string& Renames::successor_of(const std::string& workload) const {
-  const auto found = workloads_.find(workload);
-  return found == workloads_.end() ? workload : found->second;
-}
-
-Entry Renames::follow(Entry entry) const {
-  if (const auto heir = heirs_.find(entry); heir != heirs_.end()) {
-    entry.workload = heir->second->workload;
-    entry.subject = heir->second->subject;
-  } else if (entry.kind != Kind::previous) {
-    entry.workload = successor_of(entry.workload);
-  }
-  // A renamed host is a new member of an ensemble, so its fixed values may change.
-  const bool is_about_disks = entry.kind == Kind::host || (entry.is_data() && !entry.is_on_scheduler());
-  if (is_about_disks && hosts_.contains(entry.host)) entry.host = hosts_.at(entry.host);
-  return entry;
-}
 
 std::vector<Conflict> conflicts(const Ledger& before, const Ledger& after,
                                 const std::set<std::string>& changeable_volumes) {

@@ -206,11 +206,13 @@ class LedgerBuilder {
 
   void add_scheduled(const topology::Launcher& launcher, const model::Declaration& workload) {
     const bool is_app = workload.kind == schema::BlockType::app;
-    // The image of an app changes with each release, so any new app may be a renamed one.
+    const auto image = model::Workload(workload).image();
     add({.workload = workload.name,
          .kind = Kind::workload,
          .subject = is_app ? "app" : "job",
-         .value = is_app ? "any" : "",
+         .value = !is_app ? ""
+                  : image ? model_[*image].path
+                          : "any",
          .span = workload.span});
     const auto pin = topology::pinned_hosts(workload);
     for (const auto& mount : topology::scheduled_mounts(model_, workload)) {
