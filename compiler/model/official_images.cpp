@@ -32,7 +32,14 @@ DatabaseFacts read_facts(const data::Node::Entry& row) {
   }
   facts.data_path = entry_of<std::string>(row.value, "data_path");
   facts.data_variable = entry_of<std::string>(row.value, "data_variable");
+  facts.data_option = entry_of<std::string>(row.value, "data_option");
+  for (const auto& item : entry_of<data::Node::List>(row.value, "data_defaults")) {
+    facts.data_defaults.push_back(std::get<std::string>(item.data));
+  }
   for (const auto& item : entry_of<data::Node::List>(row.value, "versions")) {
+    if (const auto in_tag = entry_of<std::string>(item, "in_tag"); !in_tag.empty()) {
+      facts.tag_patterns[entry_of<std::string>(item, "variable")] = in_tag;
+    }
     facts.versions.push_back({.variable = entry_of<std::string>(item, "variable"),
                               .pattern = entry_of<std::string>(item, "pattern"),
                               .subject = entry_of<std::string>(item, "subject")});

@@ -81,7 +81,7 @@ function is_data(entry) { return kind_of[entry] == "data" || kind_of[entry] == "
 function is_on_scheduler(entry) { return is_data(entry) && site_of[entry] != "" }
 function location_of(entry) { return host_of[entry] ":" value_of[entry] }
 
-function place_of(entry) { return site_of[entry] "\t" (site_of[entry] == "" ? host_of[entry] : "") "\t" value_of[entry] }
+function place_of(entry) { return (site_of[entry] == "" ? host_of[entry] : "\t" site_of[entry]) "\t" value_of[entry] }
 function has_same_location(one, other) { return place_of(one) == place_of(other) }
 
 # A table has a list for each key. `table[key]` is its length, and `item` counts from 1.
@@ -391,9 +391,14 @@ function find_key(expected,    i, entry) {
   return ""
 }
 
-function is_changed(expected, actual) {
+# Tests whether `version` is a release of `major`, as 7.2 is of 7. Only a host can compare those.
+function is_release_of(version, major) { return major ~ /^[0-9]*$/ && index(version, major ".") == 1 }
+
+function is_changed(expected, actual,    old, now) {
   if (is_data(expected)) return actual == "" || !has_same_location(actual, expected)
-  return actual != "" && value_of[actual] != value_of[expected]
+  old = value_of[expected]
+  now = value_of[actual]
+  return actual != "" && now != old && !is_release_of(now, old) && !is_release_of(old, now)
 }
 
 function is_excused(lost, expected, actual) {

@@ -344,7 +344,10 @@ check_data_version() { # VARIABLE PRESENT WANTED [MESSAGE]
     MARIADB_VERSION | 1:11.8.8+maria~ubu2404 | 11.8.9
     MARIADB_VERSION | 1:11.4.8+maria~ubu2404 | 1:11.8.8+maria~ubu2404 | has another format
     MONGO_VERSION   | 8.0.4                  | 8.2.1                  | has another format
-    REDIS_VERSION   | 7.2.6                  | 7.4.1
+    REDIS_VERSION   | 7.2.6                  | 7.2.11
+    REDIS_VERSION   | 7.2.6                  | 7.4.1                  | has another format
+    REDIS_VERSION   | 8.6.2                  | 8.8.0                  | has another format
+    VALKEY_VERSION  | 9.0.4                  | 9.2.0                  | has another format
     VALKEY_VERSION  |                        | 8.0.2                  | has another format
 END
 }

@@ -137,8 +137,11 @@ class FixedValueCheck {
     const auto external = model::external_init_variables(model_, workload);
     const bool is_external = !now.site.empty() && external.contains(now.subject);
     if (!is_first(is_external ? now.site : workload.name + " " + now.subject)) return;
-    auto& error = sink_.report(catalog::init_variable_changed, now.span, now.subject, "has no effect on",
-                               workload.name);
+    const bool is_directory = now.site.starts_with('/');
+    const auto* effect = is_external || now.site.empty() ? "has no effect on"
+                         : is_directory                  ? "abandons"
+                                                         : "can damage";
+    auto& error = sink_.report(catalog::init_variable_changed, now.span, now.subject, effect, workload.name);
     if (is_external) {
       const auto& [location, span] = external.at(now.subject);
       error
@@ -149,6 +152,10 @@ class FixedValueCheck {
           .with_note(model::init_variables(model_, workload).at(now.subject),
                      "the image reads it only when it initializes its data")
           .with_hint(init_change_hint(workload, now.subject));
+    } else if (is_directory) {
+      error
+          .with_label(fmt::format("the data directory changes from {} to {}", conflict.lost.value, now.value))
+          .with_hint("undo the change, or first stop the database and move its files to the new directory");
     } else {
       const auto& versions = model::official_database(model_, workload)->facts->versions;
       const auto version = std::ranges::find(versions, now.subject, &model::DatabaseFacts::Version::variable);

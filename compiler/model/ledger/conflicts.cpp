@@ -25,6 +25,11 @@ const Entry* find_key(const Ledger& ledger, const Entry& wanted) {
   return nullptr;
 }
 
+/// Returns whether `version` is a release of `major`, as 7.2 is of 7. Only a host can compare those.
+bool is_release_of(const std::string& version, const std::string& major) {
+  return major.find_first_not_of("0123456789") == std::string::npos && version.starts_with(major + ".");
+}
+
 class Comparison {
  public:
   Comparison(const Ledger& before, const Ledger& after, const std::set<std::string>& changeable_volumes)
@@ -69,7 +74,9 @@ class Comparison {
     const auto& [lost, expected, actual] = conflict;
     if (expected.is_data()) return actual == nullptr || !has_same_location(*actual, expected);
     const bool must_stay = expected.kind == Kind::members || expected.kind == Kind::fixed;
-    return must_stay && actual != nullptr && actual->value != expected.value;
+    if (!must_stay || actual == nullptr) return false;
+    const auto &old = expected.value, &now = actual->value;
+    return now != old && !is_release_of(now, old) && !is_release_of(old, now);
   }
 
   bool is_excused(const Conflict& conflict) const {

@@ -7,25 +7,18 @@
 
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/ledger/database_entries.h"
 #include "compiler/model/ledger/ledger.h"
-#include "compiler/model/official_images.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/engines/storage.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/workloads.h"
-#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::ledger {
 namespace {
 
 using model::ServiceView;
-
-/// Returns the longest start of `tag` that matches `pattern`, such as "17" of "17.2-alpine", or else "".
-std::string version_in_tag(std::string tag, const Regex& pattern) {
-  while (!tag.empty() && !pattern.matches(tag)) tag.pop_back();
-  return tag;
-}
 
 /// Returns the number that the container receives for a named port, or "" if it receives none.
 std::string port_in_environment(ServiceView service, const std::string& port, model::HostId host) {
@@ -278,20 +271,7 @@ class LedgerBuilder {
     for (const auto& [name, declared] : model::init_variables(model_, *workload)) {
       add_variable(workload, name, "");
     }
-    const auto official = model::official_database(model_, *workload);
-    if (!official) return;
-    // Only the scripts can see the version behind a tag such as `latest`.
-    for (const auto& version : official->facts->versions) {
-      const auto number = version_in_tag(official->tag, Regex(version.pattern));
-      if (number.empty()) continue;
-      add({.workload = workload->name,
-           .kind = Kind::fixed,
-           .subject = version.variable,
-           .value = number,
-           .name = code_text(catalog::init_variable_changed.code),
-           .site = official->facts->repository,
-           .span = official->span});
-    }
+    for (auto& entry : database_entries(model_, workload)) add(std::move(entry));
   }
 
   void add_external_init_variables(model::Workload workload) {

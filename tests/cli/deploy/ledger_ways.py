@@ -122,6 +122,8 @@ class Ways(History):
         self.assertEqual({way: error for way, error in self.verdicts(*edits).items() if error}, {})
         self.apply()
 
+
+class Edits(Ways):
     def test_new_path(self):
         self.start(DATABASE)
         self.assert_conflict("HERD7036", 'add `previous { at = ["ops1:/srv/rows"], data = "move" }` to the volume rows',

@@ -10,7 +10,8 @@ PASSWORDS = {"postgres": "POSTGRES_PASSWORD", "mysql": "MYSQL_ROOT_PASSWORD_FILE
 MIRROR = "mirror.gcr.io/library/postgres"
 REPOSITORIES = [*(f"docker.io/library/{name}" for name in [*PASSWORDS, "redis"]), "docker.io/valkey/valkey", MIRROR,
                 "docker.io/acme/postgres"]
-TAGS = ["17", "17.2-alpine", "18"]
+TAGS = ["17", "17.2-alpine", "18", "17.2", "17.2.5", "17.4", "17-bookworm", "17.2-bookworm", "17-trixie",
+        "17-alpine3.21", "17-alpine3.22"]
 MOUNT = 'mounts { "/data" = data }'
 BASE = 'base own { repository = "docker.io/library/postgres", tag = "17", FIELDS }'
 
@@ -119,6 +120,53 @@ service db {{ image = {image}, on = {on}, memory = 1GiB, cpus = 1, {fields} }}
     def test_a_tag_with_another_major_version(self):
         self.assert_refused(self.plan(['"postgres:17.2-alpine"'], ['"postgres:18"']))
         self.assert_code(self.plan(['"postgres:17"'], ['"postgres:17.2-alpine"']), 0)  # the host decides
+
+    def test_the_second_number_counts_except_for_postgresql(self):
+        for name in "redis", "valkey/valkey", "mysql", "mariadb", "mongo":
+            with self.subTest(name):
+                for old, new in ("17.2", "17.4"), ("17", "18"):
+                    result = self.plan([f'"{name}:{old}"'], [f'"{name}:{new}"'])
+                    self.assert_refused(result)
+                    self.assertRegex(result.err, f"(?s)can damage the existing data.*changes from {old} to {new}")
+                for harmless in "17.2.5", "17":
+                    self.assert_code(self.plan([f'"{name}:17.2"'], [f'"{name}:{harmless}"']), 0)
+        self.assert_code(self.plan(['"postgres:17.2"'], ['"postgres:17.4"']), 0)
+
+    def test_a_tag_with_another_base_system(self):
+        for old, new in ("17-bookworm", "17-trixie"), ("17-alpine3.21", "17-alpine3.22"):
+            self.assert_refused(self.plan([f'"postgres:{old}"'], [f'"postgres:{new}"']))
+        self.assert_code(self.plan(['"postgres:17-bookworm"'], ['"postgres:17.2-bookworm"']), 0)
+
+    def test_another_data_directory(self):
+        pgdata = 'env { POSTGRES_USER = "a", PGDATA = "PATH" }'
+        for image, target, setting, default in [
+                ("postgres:17", "/var/lib/postgresql/data", pgdata, ""),
+                ("postgres:18", "/var/lib/postgresql", pgdata, "/18/docker"),
+                ("acme/postgres:17", "/var/lib/postgresql", pgdata, "/18/docker"),
+                ("mysql:17", "/var/lib/mysql", 'args = ["--datadir=PATH"]', "/"),
+                ("mariadb:17", "/var/lib/mysql", 'args = ["--datadir", "PATH"]', ""),
+                ("mongo:17", "/data/db", 'args = ["--dbpath", "PATH"]', ""),
+                ("redis:17", "/data", 'args = ["sh", "-c", "redis-server --dir PATH"]', ""),
+                ("valkey/valkey:17", "/data", 'args = ["--dir", "PATH"]', "")]:
+            def source(path):
+                field = 'env { POSTGRES_USER = "a" }' if path is None else setting.replace("PATH", target + path)
+                return f'"{image}"', f'mounts {{ "{target}" = data }}, {field}'
+
+            with self.subTest(image):
+                for old, new in (None, "/data"), ("/one", "/two"), ("/one", None):
+                    result = self.plan(source(old), source(new))
+                    self.assert_refused(result)
+                    self.assertIn("abandons the existing data", result.err)
+                for old, new in (None, default), ("/one", "/one/"):
+                    self.assert_code(self.plan(source(old), source(new)), 0)
+
+    def test_a_data_directory_for_each_host(self):
+        def source(path, hosts):
+            fields = f'{MOUNT}, replication = "independent", env {{ PGDATA = "/data/{path}\\(host.name)" }}'
+            return '"postgres:17"', fields, "", hosts
+
+        self.assert_refused(self.plan(source("a", "ops"), source("b", "ops")))
+        self.assert_code(self.plan(source("a", '"ops1"'), source("a", "ops")), 0)
 
     def test_one_writer_unless_there_are_replicas(self):
         self.assertIn("error[HERD4108]", self.findings('"mongo:17"', on="ops"))
