@@ -132,10 +132,10 @@ digest_secrets() {
   done
 }
 
-# find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for
-# one of the services, or for any other that this deployment runs here.
+# find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy: for one of
+# the services, for any other that this deployment runs here, or for its agent and the apps on that.
 find_secrets() {
-  local name service
+  local name service copy
   local -a names
   IFS=, read -r -a names <<<"$1"
   for name in "${names[@]}"; do
@@ -143,6 +143,11 @@ find_secrets() {
       service=${service##*/}
       if [[ -e ${path_of[secrets]/<service>/$service}/$name ||
         -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
+        echo "$name" >&"$report_fd"
+      fi
+    done
+    for copy in "${path_of[agent]}"{,/apps/*}/{env-secrets,secrets}/"$name"; do
+      if [[ -e $copy ]]; then
         echo "$name" >&"$report_fd"
       fi
     done

@@ -226,6 +226,13 @@ END
   assert_equal "service:web:key $digest"$'\n'"app:api:key $digest" "$stdout"
 }
 
+@test "the secrets of an agent and of its apps are found" {
+  write_file "$STATE/agent/apps/api/env-secrets/key" value
+  write_file "$STATE/agent/secrets/login" value
+  deploy find_secrets key,login,other
+  assert_equal $'key\nlogin' "$stdout"
+}
+
 @test "a session starts in a release that only retires hosts, which lacks the modules of jobs" {
   local missing
   for missing in job.sh prepare.sh; do

@@ -125,6 +125,19 @@ class Values(Project):
         self.secret("generate", "password", code=2)
         self.assertEqual(self.get("password"), b"first")
 
+    def test_generating_needs_no_login(self):
+        self.source(more=SOURCE + 'app shop { cpus = 1, memory = 64MiB, image = debian, secrets = [token]\n'
+                                  'allow HERD6223 because "no agent is needed" }')
+        self.write(f"{self.state}/bin/ssh", "#!/bin/sh\necho 'Permission denied (publickey).' >&2\nexit 255\n")
+        self.assertIn("ops1 and ops2 could not be asked", self.secret("generate", "password", "token").err)
+        self.assertEqual((len(self.get("password")), len(self.get("token"))), (48, 48))
+
+    def test_generating_refuses_what_an_app_may_have_initialized_its_data_with(self):
+        self.source(more='secret key {}\nimage store { base = debian, external_init_env { KEY = "PLACE" } }\n'
+                         'app shop { cpus = 1, memory = 64MiB, image = store, env { KEY = key, PLACE = "s3" }\n'
+                         'allow HERD6223 because "no agent is needed" }', registry=', registry = "example.com"')
+        self.assertIn("shop may have initialized its data with key", self.secret("generate", "key", code=2).err)
+
     def test_missing_values_are_one_warning(self):
         self.run_command("build")
         self.commit()

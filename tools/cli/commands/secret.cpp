@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/backend/api/changes.h"
 #include "compiler/model/stored_secrets.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -172,14 +173,25 @@ class SecretActions {
     return write(*store, values, "generated");
   }
 
-  /// The clusters of an environment share its values, so the hosts of all of them must answer.
+  /// The clusters of an environment share its values, so the hosts of all of them are asked. The user may
+  /// have no login there.
   Status require_absent_from_hosts(const deploy::Names& secrets) const {
+    deploy::Names silent;
     for (const auto& cluster : run_.compilation.clusters) {
       Remote remote(options_, environment_);
       auto status = remote.select(run_.compilation, cluster);
+      if (status) status = deploy::require_guarded_secrets(secrets, cluster.model, remote.scope().cluster);
       if (status) status = remote.open();
-      if (status) status = deploy::require_new_secrets(secrets, remote.hosts());
       if (!status) return status;
+      auto hosts = deploy::require_new_secrets(secrets, remote.hosts());
+      if (!hosts) return hosts.failure();
+      silent.merge(*hosts);
+    }
+    if (!silent.empty()) {
+      environment_.err << fmt::format(
+          "note: {} could not be asked for an existing value; if one has been deployed, restore it from git "
+          "instead\n",
+          backend::describe_hosts({silent.begin(), silent.end()}));
     }
     return success();
   }
