@@ -313,12 +313,32 @@ pause_between_checks() {
 
 # --- Explaining a failure ---
 
+readonly shown_log_lines=30
+
 # show_log NAME: prints the last output of a container and of its health check, without the secrets.
 show_log() {
-  local name=$1
+  local name=$1 text errors
+  text=$(container_message 30 logs --tail 300 "$name" | hide_secrets) || true
+  errors=$(head -n "-$shown_log_lines" <<<"$text" | select_errors)
+  if [[ -n $errors ]]; then
+    log_error "earlier errors of container $name:"
+    log_quoted <<<"$errors"
+  fi
   log_error "last log lines of container $name:"
-  container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
+  if [[ -n $text ]]; then
+    tail -n "$shown_log_lines" <<<"$text" | log_quoted
+  fi
   show_check_output
+}
+
+# Copies the last ten lines that state an error, because a supervisor such as Gunicorn buries the cause under its own
+# stack trace. Leaves out the indented frames, and the lines that differ from an earlier one only in their numbers.
+select_errors() {
+  awk '/^[^ \t]/ && tolower($0) ~ /error|exception|fatal|panic/ {
+    shape = $0
+    gsub(/[0-9]+/, "", shape)
+    if (!seen[shape]++) print
+  }' | tail -n 10
 }
 
 # Prints why the last check has failed, if it has.

@@ -92,6 +92,9 @@ describe_service() {
 
   if exists "$service"; then
     report_container "${id_of[$service]}"
+    if [[ -n ${HERD_SHOW_LOG-} ]]; then # the playbook has seen it crash
+      show_log "$service"
+    fi
   else
     report_string health absent
   fi

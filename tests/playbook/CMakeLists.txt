@@ -1,5 +1,5 @@
 # The decisions of the playbook's modules, without Ansible and without hosts.
-foreach(subject judgement overrides refusals removals reports steps)
+foreach(subject judgement outcome overrides refusals removals reports steps)
   herdc_test(playbook/${subject} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py)
 endforeach()
 

@@ -87,6 +87,14 @@ END
   assert_containers "$new"
 }
 
+@test "the log of a failed version has the errors above its last lines, each once" {
+  restore_host outdated
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1"
+  on_docker 'logs *' 'printf "%s\n" "[7] ImportError: flask" "[8] ImportError: flask" started "  raise Error"; seq 40'
+  web --wait 2
+  assert_output $'earlier errors of container web:\n  | [7] ImportError: flask\nweb.sh: last log' $'web:\n  | 11\n'
+}
+
 @test "a rollback that cannot start the previous container says so" {
   restore_host outdated
   fail_docker 'start *'

@@ -110,7 +110,7 @@ record playbook 0 "$playbook" '/^PLAY RECAP/,$!d'
 change app/app.py 'import psycopg2' 'import psycopg'
 build_images
 commit "Break the app"
-record failed-playbook 2 "$playbook" '/^TASK .*Report the result/,/^$/!d'
+record failed-playbook 2 "$playbook" "/^TASK .*Report the result/,/^\$/!d; $without_traceback"
 on workstation git revert --no-edit HEAD >/dev/null
 deploy
 

@@ -180,6 +180,14 @@ Document describe_service(const backend::Input& input, const Deployment::Service
   return root;
 }
 
+/// Adds the URLs that the playbook prints after a deployment to the document of their proxy.
+void add_proxy_urls(const Deployment& deployment, const Deployment::Service& proxy, Document& document) {
+  auto& urls = document.put("urls", Document::array(document.span));
+  for (const auto& url : deployment.urls) {
+    if (url.proxy == proxy.name) urls.add(Document::joined(url.text, url.spans));
+  }
+}
+
 Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel) {
   auto root = Document::object(tunnel.span());
   root.put("port", Document::string(std::to_string(*tunnel.port()), tunnel.port().span()));
@@ -328,6 +336,7 @@ void add_resources(const backend::Input& input, const Deployment& deployment, co
                .finish("ansible/cluster.json", "cluster " + model[model.cluster].name, false));
   for (const auto& service : deployment.services) {
     auto document = describe_service(input, service, missing_pins(deployment, service.name), tags);
+    if (service.is_proxy) add_proxy_urls(deployment, service, document);
     add_first_boot_conditions(model, deployment, service, document);
     const auto& owner = tree.artifacts.at("core/" + service.name + ".sh").owner;
     tree.add(

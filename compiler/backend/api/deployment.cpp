@@ -519,20 +519,22 @@ class DeploymentBuilder {
     const bool secure = proxy.tls() && pattern.port == 0;
     const auto port = pattern.port != 0 ? pattern.port : *(secure ? proxy.tls().port() : proxy.port());
     const auto suffix = http && port == (secure ? 443 : 80) ? "" : fmt::format(":{}", port);
-    const auto add = [&](const std::string& name, const std::string& host = "") {
+    const auto add = [&](const std::string& name, Span name_span, const std::string& host = "") {
       result_.urls.push_back(
           {http ? fmt::format("{}://{}{}{}/", secure ? "https" : "http", name, suffix, pattern.path)
                 : fmt::format("tcp://{}{}", name, suffix),
-           host});
+           host,
+           proxy->name,
+           {pattern.span, name_span, (secure ? proxy.tls().port() : proxy.port()).span()}});
     };
-    if (!pattern.host.empty() && pattern.host != topology::any_host) return add(pattern.host);
-    if (const auto vip = proxy.vip().address()) return add(*vip);
+    if (!pattern.host.empty() && pattern.host != topology::any_host) return add(pattern.host, pattern.span);
+    if (const auto vip = proxy.vip().address()) return add(*vip, vip.span());
     for (const auto host : proxy.on()) {
       const auto& address = model_.hosts[*host].public_address;
       add(address.empty()                          ? model_.hosts[*host].address
           : address.find(':') == std::string::npos ? address
                                                    : "[" + address + "]",
-          model_.hosts[*host].name);
+          model_.hosts[*host].span, model_.hosts[*host].name);
     }
   }
 

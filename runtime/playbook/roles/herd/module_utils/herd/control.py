@@ -20,6 +20,7 @@ from pathlib import Path
 from . import overrides, plans, refusals
 from .ancestry import check_ancestry
 from .cluster import Cluster, Refusal
+from .earlier_commit import advise_earlier_commit
 from .ledger_guards import check_ledger
 from .own_record import keep_own_record, read_own_record
 from .record_store import RecordStore
@@ -27,6 +28,7 @@ from .removals import plan_removals
 from .reports import Members, Report, parse_reports, printable
 from .run import Examination, Run, Settings
 from .steps import find_steps, group_of
+from .summary import summarize_release
 from .way_back import describe_way_back
 
 __all__ = ["OPERATIONS", "Settings", "advance", "begin"]
@@ -175,7 +177,7 @@ def accept(run, answers):
     problems += refusals.find_unsafe_changes(run)
     problems += plan_removals(run)
     if problems:
-        raise Refusal(*problems)
+        raise Refusal(*map(str, problems), *advise_earlier_commit(run, problems))
 
     run.notes += list_notes(run)
     run.omissions += list_missing_pins(run)
@@ -257,6 +259,7 @@ def conclude(run, answers):
         host = answer["item"]
         if answer["operation"] not in ("judge", "report"):
             run.errors += explain(answer)
+            run.failed_host = run.failed_host or host
             continue
         done += [(name, host) for name in answer["done"]]
         updated += [(host, name) for name in answer["updated"]]
@@ -279,6 +282,7 @@ def conclude(run, answers):
         way_back = describe_way_back(run, record.ledger, failed_hosts)
         run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. {way_back}")
     elif failures:
+        run.failed_host = next(answer["item"] for answer in answers if answer["failures"])
         run.errors += [*failures, "All selected hosts have the new version, but the cluster is not healthy."]
 
     for host, plan in run.plans.items():
@@ -297,13 +301,19 @@ def end(run, answers):
 
 
 def summarize(run):
-    """Returns the `lines` of the report, and whether the run `has_failed`."""
+    """Returns the `lines` of the report, whether the run `has_failed`, and the host that is its `reporter`."""
+    has_failed = bool(run.errors or run.omissions)
     if run.errors and not run.is_accepted:
         lines = [*run.errors, "Nothing was changed."]
+    elif run.is_accepted and not has_failed:
+        lines = [*run.notes, *summarize_release(run)]
     else:
-        lines = [*run.notes, *run.omissions, *run.errors]
+        heading = [f"The release has failed on {run.failed_host}."] if run.failed_host else []
+        lines = [*run.notes, *run.omissions, *heading, *run.errors]
     lines = [*run.warnings, *(overrides.name_variables(line, run.settings) for line in lines)]
-    return {"lines": list(dict.fromkeys(map(printable, lines))), "has_failed": bool(run.errors or run.omissions)}
+    # Ansible puts this host into the heading of the report, and counts a failure for it.
+    reporter = run.failed_host if run.failed_host in run.selected else run.selected[0]
+    return {"lines": list(dict.fromkeys(map(printable, lines))), "has_failed": has_failed, "reporter": reporter}
 
 
 OPERATIONS = {"admit": admit, "accept": accept, "conclude": conclude, "end": end}

@@ -1,4 +1,5 @@
 """The changes that the playbook refuses. Each function yields lines for the user; ledger_guards.py protects data."""
+from .earlier_commit import Overlap, handover, lost_route
 from .outdated_code import find_outdated_code
 from .overrides import explain_script_options
 from .steps import checked_members
@@ -142,12 +143,12 @@ def find_planned_changes(run):
         # removals.py stops an undeclared service whose port or volume passes on.
         for giver, resource in (blocker.split(" ", 1) for blocker in report["blockers"]):
             if giver in [one.name for one in run.declared_on(host, "service")]:
-                yield (f"{subject}: it takes {resource} from {giver}; to split this change, first make {giver} give "
-                       "that up.")
+                yield Overlap(f"{subject}: it takes {resource} from {giver}; to split this change, first make {giver} "
+                              "give that up.", handover((giver, host), (report["resource"], host), resource))
         for name in report["losers"]:
             if name in updated:
-                yield (f"{subject}: {name} is updated while it loses a route; to split this change, first change the "
-                       f"routes, and then {name}.")
+                yield Overlap(f"{subject}: {name} is updated while it loses a route; to split this change, first "
+                              f"change the routes, and then {name}.", lost_route(report["resource"], name))
         if report["gainers"] and any(step.host == host and step.name == report["resource"] for step in run.steps):
             for gainer in filter(None, map(run.cluster.services.get, report["gainers"])):
                 if not gainer.unpinned and set(gainer.hosts) - {*gainer.selected_hosts, *run.unreachable}:

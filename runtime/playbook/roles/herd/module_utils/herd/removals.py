@@ -2,6 +2,7 @@
 import dataclasses
 
 from .cluster import Resource
+from .earlier_commit import Overlap, handover
 
 
 @dataclasses.dataclass
@@ -34,7 +35,13 @@ def plan_removals(run):
             if obstacle is None:
                 step.predecessors.append(copy)
             else:  # a stopped container would start again with its host
-                refusals.append(f"{copy} must stop before {step.name} starts on {step.host}, but {obstacle}.")
+                taken = find_taken_resource(copy, step)
+                refusals.append(Overlap(f"{copy} must stop before {step.name} starts on {step.host}, but {obstacle}.",
+                                        handover((copy.name, copy.host), (step.name, step.host), taken)))
+                is_single = copy.name in workloads_in(run.recorded)[1]
+                if taken.startswith("port ") and proxies_with_route(run, copy.name) and not is_single:
+                    refusals.append(f"If {step.name} gets another `host_port`, both can run until the routes have "
+                                    "moved, and no request fails.")
 
         if copy.host not in run.selected or not run.has_tag(copy.tags):
             run.notes.append(f"{copy} is no longer declared; a run without --limit and --tags removes it.")
@@ -95,6 +102,12 @@ def find_heirs(run, copy):
     return [name for name in images if name not in deployed and images[name] == former_images.get(copy.name)]
 
 
+def find_taken_resource(copy, step):
+    """Returns what the step needs of the copy, such as "port 80/tcp", or "". A volume comes before a port."""
+    blockers = step.report["blockers"] if step.host == copy.host else []
+    return max((one.split(" ", 1)[1] for one in blockers if one.startswith(f"{copy.name} ")), default="")
+
+
 def find_successors(run, copy):
     """Returns the steps that must not run beside a copy. leftovers.cpp in herdc is the twin of this rule."""
     if copy.launcher:
@@ -110,8 +123,7 @@ def find_successors(run, copy):
         rivals = set()
 
     def is_successor(step):
-        is_blocked = any(blocker.startswith(f"{copy.name} ") for blocker in step.report["blockers"])
-        return (is_blocked and step.host == copy.host) or (step.name in rivals and not step.report["running"])
+        return find_taken_resource(copy, step) or (step.name in rivals and not step.report["running"])
 
     services = [step for step in run.steps if step.resource.kind == "service" and not step.resource.job]
     return list(filter(is_successor, services))

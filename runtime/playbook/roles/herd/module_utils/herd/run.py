@@ -69,6 +69,7 @@ class Run:
         self.unreachable = []  # those that have not answered
         self.has_checked_ancestry = False
         self.revision = ""  # of this checkout, in Base64
+        self.deployed_commit = ""  # if the hosts agree on one
         self.is_accepted = False
         self.recorded = []  # the entries of the ledger that the hosts have recorded
         self.possible = []  # those of the containers that may exist besides
@@ -79,6 +80,7 @@ class Run:
         self.notes = []
         self.warnings = []  # unlike the notes, they are also shown with a refusal
         self.errors = []  # they stop the run
+        self.failed_host = ""  # on which the rollout or its result has failed
         self.omissions = []  # they only make it fail at its end
 
     # --- The selection ---
