@@ -14,6 +14,7 @@
 #include "tools/plan/conflicts.h"
 #include "tools/plan/moves.h"
 #include "tools/plan/needs_planner.h"
+#include "tools/plan/password_gaps.h"
 #include "tools/plan/suppressions.h"
 
 namespace herdc::diff {
@@ -132,6 +133,16 @@ void check_resources(const PlanContext& context) {
   }
 }
 
+/// No tool applies a change with errors, so it does not matter yet that the playbook would refuse it.
+void drop_notes_beside_errors(std::size_t mark, DiagnosticSink& sink) {
+  auto found = sink.take_since(mark);
+  const bool has_errors =
+      std::ranges::any_of(found, [](const auto& one) { return is_error(one.code.severity); });
+  for (auto& one : found) {
+    if (!has_errors || one.code.number != catalog::playbook_refuses.code.number) sink.add(std::move(one));
+  }
+}
+
 std::vector<std::string> removed_workloads(const PlanContext& context) {
   std::vector<std::string> removed;
   if (!context.after.model.cluster.valid()) return removed;  // nothing deploys a cluster that is gone
@@ -154,16 +165,19 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
   const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
   check_resources(context);
   check_ledgers(context);
-  auto needs_planner = changes_that_need_planner(context);
+  auto needs_planner = check_playbook_refusals(context);
   drop_changes_on_deleted_hosts(context, resource_changes);
   apply_suppressions(after.model, used_suppressions(context), start, sink);
+  drop_notes_beside_errors(start, sink);
+  auto notes = ledger::describe_former_destinations(context.old_ledger, context.new_ledger);
+  notes.merge(describe_password_gaps(after.model, resource_changes));
   return {.cluster = (after.model.cluster.valid() ? after : before).tree.name,
           .resource_changes = std::move(resource_changes),
           .moves = std::move(moves),
           .access = compare_access(before, after),
           .removed = removed_workloads(context),
           .needs_planner = std::move(needs_planner),
-          .notes = ledger::describe_former_destinations(context.old_ledger, context.new_ledger)};
+          .notes = std::move(notes)};
 }
 
 void check_without_ledgers(const Revision& before, const Revision& after, const backend::PlanScope& scope,

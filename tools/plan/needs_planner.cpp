@@ -3,33 +3,44 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
+#include <map>
 
 #include "compiler/backend/api/deployment.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/relocations.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
-#include "compiler/support/base/text.h"
 #include "tools/plan/route_table.h"
 
 namespace herdc::diff {
 namespace {
 
-using Descriptions = std::set<std::string>;
+/// A change that the playbook refuses.
+struct Refused {
+  const model::Declaration* subject;  ///< in the new revision
+  std::string_view way;               ///< how to make the change with the playbook
+};
+using Descriptions = std::map<std::string, Refused>;
 
-/// Returns whether a proxy of the old revision has a route to a service.
 bool had_route(const backend::PlanContext& context, const std::string& name) {
-  for (const auto proxy : model::all<model::ProxyView>(context.before.model)) {
-    for (const auto& line : backend::route_table_of(context.before.tree, proxy->name)) {
-      const auto words = split(line, " ");  // PATTERN BACKEND TARGET...
-      if (std::ranges::count(words | std::views::drop(2), name) > 0) return true;
-    }
+  return backend::has_route_to(context.before.model, context.before.tree, name);
+}
+
+/// Returns the declaration of the new revision with one of these kinds and that name, or else the cluster.
+const model::Declaration* find_subject(const backend::PlanContext& context, const std::string& name,
+                                       std::initializer_list<schema::BlockType> kinds = {
+                                           schema::BlockType::service, schema::BlockType::app}) {
+  const auto& model = context.after.model;
+  for (const auto kind : kinds) {
+    if (const auto* found = checks::find_by_name(model, kind, name)) return found;
   }
-  return false;
+  return &model[model.cluster];
 }
 
 /// The playbook stops a single service before its successor starts, which it does not do to one with a route.
-void find_routed_predecessors(const backend::PlanContext& context, Descriptions& found) {
+/// Returns the names of those services.
+std::set<std::string> find_routed_predecessors(const backend::PlanContext& context, Descriptions& found) {
+  std::set<std::string> names;
   const auto& before = context.old_ledger;
   const auto& after = context.new_ledger;
   for (const auto& old : before) {
@@ -44,16 +55,22 @@ void find_routed_predecessors(const backend::PlanContext& context, Descriptions&
     const bool is_host_kept = std::ranges::any_of(context.after.model.hosts, [&](const auto& host) {
       return host.name == old.host && !host.is_retired;
     });
-    if (is_host_kept && std::ranges::any_of(after, is_successor) && had_route(context, old.workload)) {
-      found.insert(fmt::format("{} on {} has a route, and must stop before its successor starts",
-                               old.workload, old.host));
+    const auto successor = std::ranges::find_if(after, is_successor);
+    if (is_host_kept && successor != after.end() && had_route(context, old.workload)) {
+      names.insert(old.workload);
+      found.emplace(fmt::format("{} on {} has a route, and must stop before its successor starts",
+                                old.workload, old.host),
+                    Refused{find_subject(context, successor->workload),
+                            "remove it and its route in one commit, and add the successor in the next"});
     }
   }
+  return names;
 }
 
 /// Jobs take nothing over, and a shared volume may have two writers. The playbook stops a service that leaves
 /// a host before another one takes its port or its volume, unless it has a route.
-void find_transfers(const backend::PlanContext& context, Descriptions& found) {
+void find_transfers(const backend::PlanContext& context, const std::set<std::string>& predecessors,
+                    Descriptions& found) {
   const auto is_job = [](const ledger::Ledger& ledger, const ledger::Entry* entry) {
     return ledger::find_workload(ledger, entry->workload)->subject == "job";
   };
@@ -61,10 +78,15 @@ void find_transfers(const backend::PlanContext& context, Descriptions& found) {
     if (is_job(context.old_ledger, given) || is_job(context.new_ledger, taken)) continue;
     const bool leaves_host = !ledger::runs_on(context.new_ledger, given->workload, given->host);
     if (leaves_host && !had_route(context, given->workload)) continue;
+    if (!taken->is_data() && predecessors.contains(given->workload)) continue;  // another port would not help
     const auto* volume = checks::find_by_name(context.after.model, schema::BlockType::volume, taken->name);
     if (volume != nullptr && model::VolumeView(*volume).shared().is_true()) continue;
     const auto subject = taken->is_data() ? "volume " + taken->name : "port " + taken->subject;
-    found.insert(fmt::format("{} passes from {} to {}", subject, given->workload, taken->workload));
+    const std::string_view way = taken->is_data() ? "remove the mount in one commit, and add it in the next"
+                                 : leaves_host    ? "give the new service another `host_port`"
+                                                  : "free the port in one commit, and take it in the next";
+    found.emplace(fmt::format("{} passes from {} to {}", subject, given->workload, taken->workload),
+                  Refused{find_subject(context, taken->workload), way});
   }
 }
 
@@ -85,7 +107,9 @@ void find_lost_routes(const backend::PlanContext& context, Descriptions& found) 
       const auto after = now.find(requests);
       for (const auto& target : before.targets) {
         if (!after.targets.contains(target) && gets_new_version(context, target)) {
-          found.insert(fmt::format("{} is updated while it loses route {}", target, requests.text()));
+          found.emplace(fmt::format("{} is updated while it loses route {}", target, requests.text()),
+                        Refused{find_subject(context, target),
+                                "change the route in one commit, and the rest in the next"});
         }
       }
     }
@@ -99,7 +123,8 @@ void find_changed_members(const backend::PlanContext& context, Descriptions& fou
     const bool is_reconfigured =
         context.before.tree.artifacts.contains(script) && context.after.tree.artifacts.contains(script);
     if (is_reconfigured || (change.gated && change.action == backend::Action::remove)) {
-      found.insert(fmt::format("the members of {} change", change.name));
+      found.emplace(fmt::format("the members of {} change", change.name),
+                    Refused{find_subject(context, change.name), "apply it with `herdc deploy`"});
     }
   }
 }
@@ -110,22 +135,40 @@ void find_new_relocations(const backend::PlanContext& context, Descriptions& fou
   for (const auto& relocation : model::relocations_of(context.after.model)) {
     if (relocation.action == leave) continue;
     if (std::ranges::count(earlier, relocation.text(), &model::Relocation::text) > 0) continue;
-    found.insert(
-        fmt::format("volume {} is {}", relocation.volume, relocation.action == move ? "moved" : "restored"));
+    const bool is_move = relocation.action == move;
+    found.emplace(fmt::format("volume {} is {}", relocation.volume, is_move ? "moved" : "restored"),
+                  Refused{find_subject(context, relocation.volume, {schema::BlockType::volume}),
+                          is_move ? "copy the data yourself, and write `data = \"leave\"`"
+                                  : "restore the data yourself, and write `data = \"leave\"`"});
+  }
+}
+
+/// Reports one note for the changes that have the same subject and remedy, such as the aliases of a route.
+void report_refused(const backend::PlanContext& context, const Descriptions& found) {
+  const auto& model = context.after.model;
+  std::set<std::pair<std::vector<std::string>, std::string_view>> reported;
+  for (const auto& [description, refused] : found) {
+    auto subjects = model::subjects_of(model, *refused.subject);
+    subjects.push_back(model[model.cluster].name);  // so that one `allow` can accept the whole commit
+    if (!reported.emplace(subjects, refused.way).second) continue;
+    context.sink.report(catalog::playbook_refuses, refused.subject->span, description, refused.way)
+        .with_subjects(std::move(subjects));
   }
 }
 
 }  // namespace
 
-std::vector<std::string> changes_that_need_planner(const backend::PlanContext& context) {
+std::vector<std::string> check_playbook_refusals(const backend::PlanContext& context) {
   if (!context.before.model.cluster.valid() || !context.after.model.cluster.valid()) return {};
   Descriptions found;
-  find_transfers(context, found);
-  find_routed_predecessors(context, found);
+  find_transfers(context, find_routed_predecessors(context, found), found);
   find_lost_routes(context, found);
   find_changed_members(context, found);
   find_new_relocations(context, found);
-  return {found.begin(), found.end()};
+  report_refused(context, found);
+  std::vector<std::string> descriptions;
+  for (const auto& [description, refused] : found) descriptions.push_back(description);
+  return descriptions;
 }
 
 }  // namespace herdc::diff

@@ -130,10 +130,6 @@ std::string changes_text(const ClusterPreview& cluster_plan, Detail detail) {
     for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += line + "\n";
   }
   for (const auto& note : cluster_plan.notes) text += fmt::format("\nNote: {}.\n", note);
-  if (!cluster_plan.needs_planner.empty()) {
-    text += fmt::format("\nThis needs `herdc deploy`; the playbook refuses it:\n- {}\n",
-                        fmt::join(cluster_plan.needs_planner, "\n- "));
-  }
   return text;
 }
 

@@ -11,6 +11,7 @@
 #include "compiler/support/platform/git.h"
 #include "tools/plan/conflicts.h"
 #include "tools/project/generate.h"
+#include "tools/project/known_warnings.h"
 
 namespace herdc::tools {
 namespace {
@@ -293,7 +294,7 @@ bool use_recorded_digests(CompiledProject& run) {
 }
 
 /// Runs the checks of a plan, and reports to the sink of `run`. Returns the compilation of `baseline`, whose
-/// sink has only their findings, or null if it has errors. Fails if it cannot be read.
+/// sink has some of their findings, or null if it has errors. Fails if it cannot be read.
 Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
                                                       std::unique_ptr<CompiledProject>& run,
                                                       const std::string& environment, CommitSettings settings,
@@ -309,7 +310,6 @@ Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
                                 path_in(baseline, baseline.entry), settings.baseline));
     return std::unique_ptr<CompiledProject>();
   }
-  before.run->sink.take_since(0);
   const auto directory = std::filesystem::path(settings.output_directory).lexically_proximate(baseline.root);
   if (!settings.compile.selection.builds_after_merge) {
     note_outdated_output(baseline, settings.baseline, settings.compile, *before.run, directory.string(),
@@ -319,10 +319,11 @@ Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
   Traced after{.origins = {}, .run = std::move(run)};  // only the explanations of a preview need origins
   for (const auto& cluster : compare(before, after, {})) {
     if (cluster.removed.empty()) continue;
-    notes.push_back(
-        fmt::format("this commit removes {} from {}. The playbook will remove the containers, and so "
-                    "will `herdc deploy --prune`; the data stays",
-                    join(cluster.removed, ", "), cluster.cluster));
+    const auto* remover = cluster.needs_planner.empty()
+                              ? "The playbook will remove the containers, and so will `herdc deploy --prune`"
+                              : "`herdc deploy --prune` will remove the containers";
+    notes.push_back(fmt::format("this commit removes {} from {}. {}; the data stays",
+                                join(cluster.removed, ", "), cluster.cluster, remover));
   }
   run = std::move(after.run);
   return std::move(before.run);
@@ -419,6 +420,7 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
   merge_findings(check);
   for (auto& found : check.found) diff::drop_option_hint(found.diagnostic);
   merge_findings(earlier);
+  mark_known_warnings(check, earlier);
   for (auto& found : earlier.found) {
     found.diagnostic.with_note({}, "this location is in " + settings.baseline);
     check.found.push_back(std::move(found));

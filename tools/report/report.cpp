@@ -35,8 +35,9 @@ std::string region(const Location& place) {
 
 }  // namespace
 
-std::string_view level_of(const Finding& finding) {
-  return is_error(finding.code.severity) ? "error" : "warning";
+std::string_view level_of(const diagnostics::Code& code) {
+  if (code.severity == diagnostics::Severity::note) return "note";
+  return is_error(code.severity) ? "error" : "warning";
 }
 
 std::string render_lines(const Results& results) {
@@ -44,7 +45,7 @@ std::string render_lines(const Results& results) {
   for (const auto& finding : results.findings) {
     text += fmt::format("{}:{}:{}: {}[{}]: {}\n", printable(finding.place.path),
                         std::max(1u, finding.place.begin.line), std::max(1u, finding.place.begin.column),
-                        level_of(finding), code_text(finding.code), printable(finding.message));
+                        level_of(finding.code), code_text(finding.code), printable(finding.message));
   }
   return text;
 }
@@ -60,9 +61,10 @@ std::string render_github(const Results& results) {
       }
     }
     for (const auto& hint : finding.hints) message += "\n" + printable(hint);
-    text +=
-        fmt::format("::{} file={}{},title={}::{}\n", level_of(finding), command_property(finding.place.path),
-                    region(finding.place), code_text(finding.code), command_text(message));
+    const auto level = level_of(finding.code);
+    text += fmt::format("::{} file={}{},title={}::{}\n", level == "note" ? "notice" : level,
+                        command_property(finding.place.path), region(finding.place), code_text(finding.code),
+                        command_text(message));
   }
   return text;
 }
@@ -111,7 +113,7 @@ json::Value row(const Finding& finding) {
   }
   return Object{{"code", code_text(finding.code)},
                 {"name", std::string(finding.code.name)},
-                {"severity", std::string(level_of(finding))},
+                {"severity", std::string(level_of(finding.code))},
                 {"fails", finding.fails},
                 {"location", place_of(finding.place)},
                 {"message", finding.message},
@@ -177,7 +179,7 @@ Object rule(const diagnostics::Code& code) {
           {"name", std::string(code.name)},
           {"shortDescription", message(title.substr(std::min(title.size(), id.size() + 2)))},
           {"help", Object{{"text", page}, {"markdown", page}}},
-          {"defaultConfiguration", Object{{"level", is_error(code.severity) ? "error" : "warning"}}}};
+          {"defaultConfiguration", Object{{"level", std::string(level_of(code))}}}};
 }
 
 /// Appends the hints and the notes without a location to the message, because SARIF viewers show no other
@@ -209,7 +211,7 @@ Object fix_of(const Finding::Fix& fix) {
 Object result(const Finding& finding, std::int64_t rule_index) {
   Object row{{"ruleId", code_text(finding.code)},
              {"ruleIndex", rule_index},
-             {"level", std::string(level_of(finding))},
+             {"level", std::string(level_of(finding.code))},
              {"message", message_of(finding)},
              {"locations", Array{location(finding.place)}}};
   Array related;

@@ -50,8 +50,8 @@ struct Results {
   json::Value::Object properties;  ///< further members of the JSON output, and the SARIF run's properties
 };
 
-/// Returns "error" or "warning".
-std::string_view level_of(const Finding& finding);
+/// Returns "error", "warning" or "note".
+std::string_view level_of(const diagnostics::Code& code);
 
 /// Renders one `path:line:column: severity[CODE]: message` line per finding.
 std::string render_lines(const Results& results);

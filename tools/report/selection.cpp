@@ -90,7 +90,8 @@ std::set<int> hidden_codes(const Selection& selection) {
 }
 
 bool fails_check(const diagnostics::Diagnostic& diagnostic, const Selection& selection) {
-  return is_error(diagnostic.code.severity) || has(selection.error_on, "warning") ||
+  const bool is_warning = diagnostic.code.severity == diagnostics::Severity::warning;
+  return is_error(diagnostic.code.severity) || (is_warning && has(selection.error_on, "warning")) ||
          names(selection.error_on, diagnostic.code);
 }
 

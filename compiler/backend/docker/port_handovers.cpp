@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -25,6 +26,11 @@ std::map<std::string, std::vector<Handover>> handovers_by_host(const backend::Tr
   std::map<std::string, std::vector<Handover>> all;
   for (const auto& [given, taken] : ledger::handovers(transition.old_ledger, transition.new_ledger)) {
     if (taken->kind != ledger::Kind::port) continue;
+    // Stopping a service that still gets requests is an outage. HERD7057 has the way without one.
+    if (!ledger::runs_on(transition.new_ledger, given->workload, given->host) &&
+        backend::has_route_to(transition.before.model, transition.before.tree, given->workload)) {
+      continue;
+    }
     all[taken->host].push_back({taken->workload, given->workload, taken->subject});
   }
   return all;
@@ -95,7 +101,7 @@ class HandoverGroup {
     }
     const bool prunes =
         std::ranges::any_of(handovers_, [&](const Handover& one) { return !on_host_.contains(one.owner); });
-    return fmt::format("`herdc deploy{}` hands the port over; only the scripts and the playbook fail",
+    return fmt::format("`herdc deploy{}` hands the port over; the scripts need these steps",
                        prunes ? " --prune" : "");
   }
 

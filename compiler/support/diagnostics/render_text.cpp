@@ -105,10 +105,12 @@ class Renderer {
     const auto color = severity_color(d.code.severity);
     const auto head = fmt::format("{}[{}]", severity_word(d.code.severity), code_text(d.code));
     const auto place = d.span.known() ? place_of(d.span) + ": " : "";
-    std::string text = fmt::format(
-        "{}{}:{}\n", place, paint_(color, head),
-        paint_("1", after_colon(prose(printable(d.message), 4, utf8::width(place) + head.size() + 2))));
-    if (d.span.known()) text += excerpt(d.span, "^", printable(d.label), color);
+    const bool is_one_line = d.code.severity == Severity::note;
+    const auto message = is_one_line ? printable(d.message)
+                                     : prose(printable(d.message), 4, utf8::width(place) + head.size() + 2);
+    std::string text =
+        fmt::format("{}{}:{}\n", place, paint_(color, head), paint_("1", after_colon(message)));
+    if (d.span.known() && !is_one_line) text += excerpt(d.span, "^", printable(d.label), color);
     text += parts(d.parts);
     for (const auto& note : d.notes) text += render({note.span, printable(note.text)});
     for (const auto& hint : d.hints) {
@@ -188,7 +190,10 @@ std::string numbers(const std::vector<Diagnostic>& list, std::size_t suppressed)
       std::count_if(list.begin(), list.end(), [](const auto& d) { return is_error(d.code.severity); }));
   std::vector<std::string> parts;
   if (errors > 0) parts.push_back(count_noun(errors, "error"));
-  if (errors < list.size()) parts.push_back(count_noun(list.size() - errors, "warning"));
+  const auto notes = static_cast<std::size_t>(std::count_if(
+      list.begin(), list.end(), [](const auto& d) { return d.code.severity == Severity::note; }));
+  if (errors + notes < list.size()) parts.push_back(count_noun(list.size() - errors - notes, "warning"));
+  if (notes > 0) parts.push_back(count_noun(notes, "note"));
   if (suppressed > 0) parts.push_back(fmt::format("{} suppressed", count_noun(suppressed, "warning")));
   return join(parts, ", ");
 }

@@ -297,7 +297,7 @@ class Renamed(Plan):
     def test_on_the_same_machines(self):
         """No data is lost, but the marker files and the port conflict."""
         codes, _ = self.found(*self.KEEPER)
-        self.assertEqual(codes, ["HERD7034", "HERD7038"])
+        self.assertEqual(set(codes), {"HERD7034", "HERD7038", "HERD7057"})
 
     def test_another_one_beside_it(self):
         self.write("cluster.herd", self.source() + self.TWIN.format("other"))
@@ -339,11 +339,12 @@ proxy edge {{
 
     def named(self, *edits):
         self.edit(*edits)
-        return self.herdc("plan").out.partition("the playbook refuses it:\n")[2].split("\n\n")[0].splitlines()
+        found = self.herdc("plan", "--allow-data-change", "uploads").err
+        return re.findall(r"HERD7057\]: the playbook refuses this commit, because (.*?); ", found)
 
     def test_a_port(self):
         self.assertEqual(self.named(("8001", "8003")), [])
-        self.assertEqual(self.named(("8002", "8001")), ["- port 8001/tcp passes from shop to media"])
+        self.assertEqual(self.named(("8002", "8001")), ["port 8001/tcp passes from shop to media"])
 
     def test_the_port_of_a_removed_service_without_a_route(self):
         self.assertEqual(self.named(("service media", "service pictures")), [])
@@ -353,21 +354,21 @@ proxy edge {{
         self.commit()
         self.assertEqual(self.named(('shop { image = std.debian.image, on = "ops1"',
                                      'shop { image = std.debian.image, on = "ops2"')),
-                         ["- shop on ops1 has a route, and must stop before its successor starts"])
+                         ["shop on ops1 has a route, and must stop before its successor starts"])
 
     def test_a_volume(self):
         mount = ', mounts { "/media" = uploads }'
         self.assertEqual(self.named((mount, ""), ("8002 }", "8002 }" + mount)),
-                         ["- volume uploads passes from shop to media"])
+                         ["volume uploads passes from shop to media"])
 
     def test_a_route(self):
         route = '  route "web.example.com/media" { to = media.ports.http }\n'
         self.assertEqual(self.named(('  route "', route + '  route "')), [])
         self.assertEqual(self.named(('V = "1"', 'V = "2"')),
-                         ["- shop is updated while it loses route web.example.com/media"])
+                         ["shop is updated while it loses route web.example.com/media"])
 
     def test_members(self):
-        self.assertEqual(self.named(("ops[1..3]", "ops[1..4]")), ["- the members of zookeeper change"])
+        self.assertEqual(self.named(("ops[1..3]", "ops[1..4]")), ["the members of zookeeper change"])
 
 
 class Left(Shop):

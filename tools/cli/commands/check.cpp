@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <ostream>
 #include <set>
 
@@ -9,6 +10,7 @@
 #include "tools/cli/project.h"
 #include "tools/project/file_discovery.h"
 #include "tools/project/fix.h"
+#include "tools/project/known_warnings.h"
 #include "tools/project/staged.h"
 #include "tools/report/report.h"
 
@@ -110,9 +112,18 @@ class Check {
     for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
     results_.projects.push_back(file);
     results_.suppressed += examination.suppressed;
-    for (const auto& found : examination.found) {
-      tools::is_selected(found.diagnostic.code, selection) ? report(found, file, selection)
-                                                           : hide(found.diagnostic);
+    // The other formats are for programs, which would take a missing warning for a fixed one.
+    const bool counts_known = options_.format == "text" && !options_.verbose;
+    for (std::size_t i = 0; i < examination.found.size(); ++i) {
+      const auto& found = examination.found[i];
+      if (!tools::is_selected(found.diagnostic.code, selection)) {
+        hide(found.diagnostic);
+      } else if (counts_known && examination.known.contains(i) &&
+                 !tools::fails_check(found.diagnostic, selection)) {
+        ++known_;
+      } else {
+        report(found, file, selection);
+      }
     }
   }
 
@@ -121,7 +132,7 @@ class Check {
     const bool counts = tools::fails_check(diagnostic, selection);
     if (counts) raise_status(exit_findings);
     reported_.push_back(diagnostic);
-    promoted_ += counts && !is_error(diagnostic.code.severity) ? 1 : 0;
+    if (counts && !is_error(diagnostic.code.severity)) ++promoted_[tools::level_of(diagnostic.code)];
     fixable_ += is_fixable(found) ? 1 : 0;
     if (!quota_.admit(diagnostic)) return;
     if (options_.format == "text") {
@@ -144,9 +155,10 @@ class Check {
 
   void print_summary() {
     environment_.err << diagnostics::render_summary(reported_, options_.verbose ? results_.suppressed : 0);
-    if (promoted_ > 0) {
-      environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(promoted_, "warning"),
-                                      promoted_ == 1 ? "an error" : "errors");
+    environment_.err << tools::describe_known_warnings(known_);
+    for (const auto& [level, count] : promoted_) {
+      environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(count, level),
+                                      count == 1 ? "an error" : "errors");
     }
     if (fixable_ > 0 && !options_.fix) {
       environment_.err << fmt::format("{} of them can be fixed with `herdc check --fix`\n", fixable_);
@@ -173,7 +185,8 @@ class Check {
   std::set<std::string> covered_;  ///< the sources and generated directories of the staged projects so far
   std::size_t hidden_ = 0;         ///< errors that were not selected
   std::size_t fixable_ = 0;
-  std::size_t promoted_ = 0;  ///< warnings promoted by --error-on
+  std::size_t known_ = 0;  ///< warnings that are not shown, because the baseline has them too
+  std::map<std::string_view, std::size_t> promoted_;  ///< the warnings and the notes that --error-on matches
   int status_ = exit_success;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -15,6 +16,8 @@
 #include "tools/plan/groups.h"
 #include "tools/plan/trust.h"
 #include "tools/project/comparison.h"
+#include "tools/project/known_warnings.h"
+#include "tools/report/report.h"
 
 namespace herdc::cli {
 namespace {
@@ -95,36 +98,19 @@ std::string show(const diff::Preview& plan, const Options& options) {
   return diff::text(plan, options.verbose ? diff::Detail::full : diff::Detail::brief);
 }
 
-bool is_of_comparison(const CheckedDiagnostic& found) {
-  return found.diagnostic.code.number >=
-         catalog::member_id_changed.code.number;  // they have the highest codes
-}
-
-/// Identifies a warning across revisions, in which its location may differ.
-std::string identity_of(const diagnostics::Diagnostic& warning) {
-  auto identity = code_text(warning.code) + warning.message;
-  for (const auto& note : warning.notes) identity += "\n" + note.text;
-  return identity;
-}
-
-/// Drops the warnings of the compilation that `before` has too, and returns their number. Keeps the missing
-/// values of secrets, which would stop a deployment.
-std::size_t drop_known_warnings(ProjectCheck& now, const ProjectCheck& before) {
-  std::multiset<std::string> known;
-  for (const auto& found : before.found) {
-    const bool stays =
-        is_of_comparison(found) || found.diagnostic.code.number == catalog::missing_secret_values.code.number;
-    if (!stays) known.insert(identity_of(found.diagnostic));
+/// Drops the known warnings, and returns their number.
+std::size_t drop_known_warnings(ProjectCheck& now) {
+  const auto known = std::exchange(now.known, {});
+  for (const auto index : known | std::views::reverse) {
+    now.found.erase(now.found.begin() + static_cast<std::ptrdiff_t>(index));
   }
-  return std::erase_if(now.found, [&](const CheckedDiagnostic& found) {
-    return !known.extract(identity_of(found.diagnostic)).empty();
-  });
+  return known.size();
 }
 
 /// Appends the diagnostics of `check` to the plan, with `suffix` after each location.
 void add_findings(const ProjectCheck& check, std::string_view suffix, diff::Preview& plan) {
   for (const auto& [found, run] : check.found) {
-    plan.findings.push_back({code_text(found.code), is_error(found.code.severity) ? "error" : "warning",
+    plan.findings.push_back({code_text(found.code), std::string(tools::level_of(found.code)),
                              run->compilation.sources.place(found.span) + std::string(suffix), found.message,
                              found.hints});
   }
@@ -318,18 +304,14 @@ class PlanCommand {
         return !tools::is_selected(found.diagnostic.code, after_merge);
       });
     }
-    const auto known = options_.verbose ? 0 : drop_known_warnings(*now, *before);
-    std::erase_if(before->found, [](const auto& found) { return !is_of_comparison(found); });
+    tools::mark_known_warnings(*now, *before);
+    const auto known = options_.verbose ? 0 : drop_known_warnings(*now);
     add_findings(*now, "", plan);
     add_findings(*before, diff::old_revision_suffix, plan);
     environment_.out << show(plan, options_);
     show_plan_diagnostics(*now, options_, environment_);
     show_plan_diagnostics(*before, options_, environment_);
-    if (known > 0) {
-      environment_.err << artifact::advice(
-          "note: {} not new; add `--verbose` to see all\n",
-          known == 1 ? "1 warning is" : fmt::format("{} warnings are", known));
-    }
+    environment_.err << tools::describe_known_warnings(known);
     environment_.retained.insert(environment_.retained.end(), {now_, before_, now, before});
 
     int code = options_.exit_code && changes_something(plan) ? exit_findings : exit_success;
