@@ -40,15 +40,33 @@ compare_disks() {
   done
 }
 
-# GRUB adds quotes and backslashes, so the comparison ignores them.
-compare_kernel_arguments() {
-  local present argument
-  local -a declared
-  eval "declared=($grub_args)"
+# has_argument ARGUMENT: GRUB adds quotes and backslashes, so the comparison ignores them.
+has_argument() {
+  local present
   present=" $(<"$root/proc/cmdline") "
+  [[ ${present//[\"\\]/} == *" ${1//\\/} "* ]]
+}
+
+# Prints the `grub_args` of the installation, which tell the user's arguments from those of the system.
+print_installed_arguments() (
+  GRUB_CMDLINE_LINUX=''
+  # shellcheck source=/dev/null # written by install_grub
+  source "$root/etc/default/grub.d/herd.cfg" 2>/dev/null || true
+  echo "$GRUB_CMDLINE_LINUX"
+)
+
+compare_kernel_arguments() {
+  local argument
+  local -a declared installed
+  eval "declared=($grub_args) installed=($(print_installed_arguments))"
   for argument in "${declared[@]}"; do
-    if [[ ${present//[\"\\]/} != *" ${argument//\\/} "* ]]; then
+    if ! has_argument "$argument"; then
       echo "the kernel lacks the argument $argument; only an installation adds it"
+    fi
+  done
+  for argument in "${installed[@]}"; do
+    if has_argument "$argument" && ! grep -qxF -- "$argument" < <(printf '%s\n' "${declared[@]}"); then
+      echo "the kernel has the argument $argument, which is not in \`kernel_args\`; only an installation removes it"
     fi
   done
 }

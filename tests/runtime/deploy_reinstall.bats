@@ -82,11 +82,21 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   assert_report os ops1 '"summary":"debian","image":"1234","drift":["the RAID array md1 is degraded"]'
 }
 
+# install_with GRUB_ARGS: writes the file of the installer, with its own code.
+install_with() {
+  local code
+  code=$(sed -n '/^install_grub() {/{n;s/ |$//p}' "$repository/runtime/installer/install.sh")
+  write_file "$HERD_ROOT/etc/default/grub.d/herd.cfg" "$(grub_args=$1 sh -c "$code")"
+}
+
+boot_with() { sed -i "s/^/$1 /" "$HERD_ROOT/proc/cmdline"; }
+
 check_settings() { # CHANGE [DRIFT]
   local keys=$HERD_ROOT/root/.ssh/authorized_keys
   write_file "$keys" '# ssh-rsa AAAAcomment' "no-pty $(grep -o 'ssh-ed25519 [^ ]*' "$WORK/herd/settings.sh") renamed"
   write_file "$HERD_ROOT/proc/cmdline" 'ro console=ttyS0,115200n8 "acpi_osi=Windows 2009"'
   write_file "$FAKE/mounts" "$HERD_ROOT/"
+  install_with "'console=ttyS0,115200n8' 'acpi_osi=Windows 2009'"
   eval "$1"
   deploy probe '' '' R
   if [[ -n ${2-} ]]; then
@@ -107,6 +117,10 @@ check_settings() { # CHANGE [DRIFT]
     sed -i '2s/AAAA/AAAAthehiddenkey &/' "$keys" | the SSH key ...thehiddenkey is not in `ssh_keys`
     : >"$FAKE/mounts"                        | no disk is mounted at /;
     sed -i s/2009/7/ "$HERD_ROOT"/proc/cmd*  | the kernel lacks the argument acpi_osi=Windows 2009
+    install_with "'a=b c'"; boot_with '"a=b c"' | the kernel has the argument a=b c, which is not in `kernel_args`
+    install_with "'nosmt'"                   |
+    boot_with quiet                          |
+    rm "$HERD_ROOT"/etc/default/grub.d/*     |
 END
 }
 
