@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The engine of kubernetes/launch.sh.
-import kubernetes/commands kubernetes/health kubernetes/kubectl kubernetes/objects launcher/engine launcher/json
-import launcher/main launcher/options
+import kubernetes/commands kubernetes/health kubernetes/kubectl kubernetes/namespaces kubernetes/objects launcher/engine
+import launcher/json launcher/main launcher/options
 
 launch_main() {
   describe_engine kubernetes Kubernetes kubectl
@@ -17,7 +17,7 @@ Environment:
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
     engine_health engine_instances engine_destroy engine_apply engine_wait engine_explain engine_abandon \
     engine_was_healthy engine_list engine_has_data engine_remove engine_previous engine_restore engine_run engine_logs \
-    engine_exec engine_mounts
+    engine_exec engine_mounts engine_data_in_other_namespaces
   run_launcher "$@"
 }
 

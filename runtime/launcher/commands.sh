@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What each mode does with the current app or job, once its live state and its definition have been read.
-import common/messages launcher/current launcher/data launcher/engine launcher/health launcher/mounts launcher/options
-import launcher/owners launcher/process launcher/report launcher/state launcher/tables
+import common/messages launcher/current launcher/data launcher/elsewhere launcher/engine launcher/health launcher/mounts
+import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/tables
 
 readonly postponed=4   # the result for an app that is waited for last, and for everything that depends on it
 declare -gA results=() # the exit status of each launch, by name
@@ -92,6 +92,7 @@ command_launch() {
     start_deadline 120 # an app that is neither changed nor being deployed has no image to pull
   fi
 
+  guard_first_launch
   guard_mounts
   guard_data
   announce

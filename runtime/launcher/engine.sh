@@ -28,6 +28,7 @@
 #   engine_restore      Submits it, and waits.
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.
+# engine_data_in_other_namespaces is for elsewhere.sh, if the engine has namespaces.
 # An engine leaves out the hooks that only its unsupported options or kinds need.
 import common/messages
 
@@ -59,6 +60,8 @@ provide_hooks() {
     hooks[${hook#engine_}]=$hook
   done
 }
+
+has_hook() { [[ -n ${hooks[$1]-} ]]; }
 
 # engine HOOK [ARG...]: calls the engine's function engine_HOOK.
 engine() { "${hooks[$1]}" "${@:2}"; }

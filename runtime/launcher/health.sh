@@ -13,6 +13,9 @@ find_health() {
   read_instances
   if [[ -n $crashes ]]; then
     set_summary "$summary, crashed recently"
+  elif [[ -n $keeps_crashing ]] && is_read_only; then # a launch cannot wait until that is disproved
+    set_summary "$summary, keeps crashing"
+    set_health unhealthy
   fi
   if [[ -n $crashes$lost ]]; then
     set_health unhealthy
@@ -21,12 +24,16 @@ find_health() {
 
 # Adds the reasons for a bad health, and the risks of a good one.
 explain_status() {
-  local unused
+  local unused restart
   if [[ $health == @(failed|unhealthy|starting) ]]; then
     if [[ $kind == app ]]; then
       engine explain
     fi
     set_notes "$lost"$'\n'"$failures"$'\n'"$causes"
+    if [[ -n $keeps_crashing ]]; then
+      restart=$(advice "$(quoted "--restart=$name")" "herdc restart $(quoted "$name")")
+      set_notes "$notes"$'\n'"if the cause of the crashes is gone, \`$restart\` starts new tasks, which have none"
+    fi
   fi
   if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then
     set_summary "$summary, all on ${hosts%% *}"

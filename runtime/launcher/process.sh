@@ -51,6 +51,12 @@ make_work_directory() {
   : >"$work/error"
 }
 
+# use_work_subdirectory NAME: keeps a subshell from overwriting the files of its parent.
+use_work_subdirectory() {
+  mkdir -p -- "$work/$1" || abort_unwritable
+  work=$work/$1
+}
+
 # add_stream PID|-GROUP
 add_stream() { streams+=("$1"); }
 

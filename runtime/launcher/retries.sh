@@ -12,7 +12,9 @@ set_reason() { reason=$1; }
 await_leader() {
   local since=$SECONDS logged=''
   until engine ping; do
-    ((SECONDS - since < retry_seconds)) || abort "$could_not_run" "$server is unreachable at ${addresses[*]} ($reason)"
+    if ((SECONDS - since >= retry_seconds)) || [[ -n ${HERD_NO_RETRY-} ]]; then # see elsewhere.sh
+      abort "$could_not_run" "$server is unreachable at ${addresses[*]} ($reason)"
+    fi
     if [[ -z $logged ]]; then
       print_error "$server is unreachable ($reason); retrying for $retry_seconds seconds"
     fi

@@ -37,6 +37,7 @@ causes=''               # the reasons why tasks are pending
 last_run='' next_run='' # of a job
 summary=''              # of an app, as are the following
 crashes=''              # a word for each exit of a task of the live version, until its replacement has run for a minute
+keeps_crashing=''       # `yes` if a task has crashed repeatedly, and has not outlasted its earlier runs yet
 updated=0               # the number of healthy tasks of the live version
 hosts=''                # the host of each running task
 
@@ -46,7 +47,7 @@ reset_state() {
   health='' failures='' causes='' last_run='' next_run='' summary=''
 }
 
-reset_health() { crashes='' failures='' hosts='' updated=0 health=absent; }
+reset_health() { crashes='' keeps_crashing='' failures='' hosts='' updated=0 health=absent; }
 
 # load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
 # Exits unless those that are used in arithmetic are numbers.

@@ -5,6 +5,7 @@
 | {
     failures: (failures | join("\n")),
     crashes: (crashes | join(" ")),
+    keeps_crashing: keeps_crashing,
     hosts: ($running | map(.host) | join(" ")),
     updated: ($healthy | map(select(is_current($app))) | length),
     health: (

@@ -55,7 +55,7 @@ app_health() {
   else
     set_health unhealthy
   fi
-  if [[ $health != healthy || -n $crashes ]]; then
+  if [[ $health != healthy || -n $crashes$keeps_crashing ]]; then
     found=$(task_failures "$(query live .Version)")
     set_failures "$found"
   fi

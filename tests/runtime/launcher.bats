@@ -211,6 +211,54 @@ check_successor() { # MOUNT_OF_THE_UNDECLARED_APP STATUS CHANGES TEXT
 END
 }
 
+# The app `db` has left the scheduler in $FAKE/old, which another launcher or this one reaches.
+leave_scheduler() { # other|engine MOUNT [MEMBER]
+  local engine=$BATS_TEST_DIRNAME/launcher_engine.bash
+  new_host
+  deployed db healthy ${3:+"$3"}
+  write_file "$FAKE/scheduler/db.live" "$2"
+  write_file "$FAKE/scheduler/list" 'db app'
+  mv "$FAKE/scheduler" "$FAKE/old"
+  write_file "$FAKE/scheduler/list"
+  write_file "$FAKE/scheduler/db.desired" /srv/new,/data,rw
+  write_file "$FAKE/scheduler/db.health" healthy
+  write_file "$GENERATED/fake/launch.sh" "source ${engine@Q}"
+  if [[ $1 == other ]]; then
+    export OTHER_SCHEDULER=$FAKE/old
+  else
+    write_file "$GENERATED/old/launch.sh" 'declare -A data_mounts=()' "MAIN_SCHEDULER=\$FAKE/old; source ${engine@Q}"
+  fi
+}
+
+check_first_launch() { # PREPARATION OPTION STATUS CHANGES TEXT
+  eval "leave_scheduler $1"
+  launch --monitor=0 db ${2:+"$2"}
+  assert_status "$3"
+  assert_changes "$4"
+  assert_output "$5"
+}
+
+@test "an app does not start without the data that it has on another scheduler" {
+  each_row check_first_launch <<'END'
+    other /srv/new,/data,rw      |           | 1 | | without its data in volume rows, which remains on other
+    engine /srv/new,/data,rw     |           | 1 | | use --allow-data-change=rows
+    engine /srv/new,/data,rw     | --dry-run | 1 | | without its data in volume rows
+    engine /srv/new,/data,rw     | --allow-data-change=rows | 0 | add db 2 |
+    other /srv/given-up,/data,rw |           | 0 | add db 2 |
+    other /srv/new,/data,ro      |           | 0 | add db 2 |
+    other /srv/new,/data,rw '"owner": "shop/staging/ID"' | | 0 | add db 2 |
+    other /srv/new,/data,rw; rm -r "$FAKE/old" | | 0 | add db 2 | cannot tell whether db has data on another scheduler
+END
+}
+
+@test "an app that crashes after a while fails the status, but does not hold up a launch" {
+  each_row check_launch <<'END'
+    crashing late | | | --status | 3 | | 2 of 2 running, keeps crashing
+    crashing late | | | --status | 3 | | `--restart=db` starts new tasks
+    crashing late | | |          | 0 | | healthy
+END
+}
+
 @test "an app is not changed while its agent does not answer" {
   export SILENT_HOST=cow1
   each_row check_launch <<'END'

@@ -4,10 +4,14 @@
 # each app or job:
 #
 #   NAME            The live state, as an object for `load`
-#   NAME.health     Its health, or `crashing`. A launch does not change it, but a rollback makes it healthy.
+#   NAME.health     Its health, `crashing` or `crashing late`. A launch does not change it, but a rollback makes it
+#                   healthy.
 #   NAME.instances  The output of engine_instances
 #   NAME.live       The output of engine_mounts, with commas between the fields; likewise NAME.desired
 #   NAME.record     The launch record that was last submitted
+#
+# With $OTHER_SCHEDULER, there is a second scheduler, `other`, in that directory. With $MAIN_SCHEDULER, this is
+# the launcher of another engine, which has no apps.
 #
 # The engine logs each change as a call of `scheduler`.
 set -euo pipefail
@@ -15,11 +19,17 @@ set -euo pipefail
 source "$GENERATED/runtime/import.sh"
 import launcher/health launcher/main
 
-live=$FAKE/scheduler
+live=${MAIN_SCHEDULER:-$FAKE/scheduler}
 changed() { echo "scheduler $*" >>"$FAKE/calls"; }
 
 engine_prepare() { :; }
-engine_connect() { :; }
+engine_connect() {
+  if [[ $scheduler == other ]]; then
+    live=$OTHER_SCHEDULER
+  fi
+  [[ -d $live ]] || abort "$could_not_run" "$scheduler is unreachable"
+}
+
 engine_ping() { :; }
 engine_select() { set_id "/$name"; }
 engine_read() { set_declared new 2; }
@@ -51,6 +61,8 @@ engine_health() {
   set_summary "$health"
   if [[ $health == crashing ]]; then
     printf -v crashes %s "exit$SECONDS" # `load` would cost a process for each poll
+  elif [[ $health == 'crashing late' ]]; then
+    load live '{health: "healthy", summary: "2 of 2 running", keeps_crashing: true}'
   fi
 }
 
@@ -81,15 +93,18 @@ engine_restore() {
 }
 
 own_marker=shop deployment_name=shop-production own_identity=shop/production/ID
-schedulers=('main -')
+schedulers=('main -' ${OTHER_SCHEDULER:+'other -'})
 workloads=('db main app' 'web main app' 'report main job')
+if [[ -n ${MAIN_SCHEDULER-} ]]; then
+  workloads=()
+fi
 dependencies=([web]=db)
 missing_digests=([db]=${IMAGE_WITHOUT_DIGEST-})
-if [[ -e $live/db.desired ]]; then
+if [[ -e $FAKE/scheduler/db.desired ]]; then
   data_mounts=(['db:/data']='rows local /srv/new' ['web:/data']='files - /srv/web')
   data_mounts+=(['db:/cache']='cache transient /srv/cache')
 fi
-left_locations=(main:/srv/left)
+left_locations=(main:/srv/left other:/srv/given-up)
 
 describe_engine fake Fake bash
 remove_options logs
