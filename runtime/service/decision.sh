@@ -12,7 +12,8 @@ import service/outcomes
 #   keep              Nothing differs.
 #   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
 #   reload            Its files differ, and it can load them after a signal.
-#   restart           It has stopped without completing, or its files differ and it cannot reload them.
+#   restart           It has stopped without completing, or its files differ and it cannot reload them. Or it would
+#                     get one of the previous two actions, but keeps crashing.
 #   replace           It needs a new container.
 #   adopt             The container is unmanaged. Reports call this `replace` too.
 #   add               There is no container.
@@ -120,6 +121,12 @@ decide_for_current() {
     action='update in place'
   else
     action=keep
+  fi
+
+  # Only a restart resets Docker's count of the crashes, which would otherwise count against the change.
+  if [[ $action == reload || $action == 'update in place' ]] && is_crashing "$id"; then
+    action=restart
+    add_change 'state: crash loop'
   fi
 }
 

@@ -65,15 +65,31 @@ undo_phase() {
     reloading)
       if [[ -n $has_wrong_files ]]; then
         log_error "$service was not reloaded with the previous files; $run_again"
+      elif has_crashed_since_noted "${id_of[$service]}"; then
+        restart_after_crash
       elif reload_service; then
         log "reloaded with the previous files"
       else
         log_error "could not verify that the service reloaded the previous files"
       fi
       ;;
+    updating)
+      if has_crashed_since_noted "${id_of[$service]}" && is_running_state "${container[${id_of[$service]}.state]}"; then
+        restart_after_crash
+      fi
+      ;;
     replacing) roll_back_replacement "$1" ;;
     adopting) roll_back_adoption "$1" ;;
   esac
+}
+
+# Docker counts crashes until the next manual start, so those of the undone change would count against what is restored.
+restart_after_crash() {
+  if change_container restart "$service"; then
+    log "restarted with the previous configuration"
+  else
+    log_error "failed to restart $service with the previous configuration; $run_again"
+  fi
 }
 
 # --- Replacements ---

@@ -47,6 +47,7 @@ apply_action() {
     restore_name
   fi
   case $action in
+    reload | 'update in place') note_start "$id" ;;&
     reload | 'update in place' | restart) reconnect_networks "$id" ;;
   esac
   case $action in
@@ -109,8 +110,10 @@ restart() {
   else
     begin_phase starting
   fi
-  if has_inputs; then
+  if has_inputs || is_in_service "$id"; then
     change_container stop "$service" || abort "failed to stop container $service"
+  fi
+  if has_inputs; then
     install_inputs
   fi
   start_container "$service" || abort "failed to start container $service" "$?"

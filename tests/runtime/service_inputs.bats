@@ -116,6 +116,70 @@ check_rollback() { # SETTINGS RULE MESSAGE [WORDS]
 END
 }
 
+# The fake resets the count of restarts with each start, as Docker does.
+crash_loop='put "${db[name.web]}.restarts" 3 "${db[name.web]}.started" "$(date --utc +%FT%T.9Z)"'
+
+@test "the crashes of a file that was rolled back do not count against the previous one" {
+  write_service web "$configured" "$files config_reload=SIGHUP"
+  on_docker --nth=1 'exec *' "$crash_loop"
+  web
+  assert_status 1
+  assert_output 'restarted with the previous configuration'
+  assert_copy old
+
+  clear_docker_rules
+  write_file "$source_file" old
+  web --status
+  assert_status 0
+}
+
+@test "a rollback only signals a process that has survived the file" {
+  check_rollback "$reloadable" "fail_docker --nth=1 'exec web verify'" 'reloaded with the previous files'
+  refute_called 'docker @(stop|start|restart) *'
+}
+
+@test "the crashes during an update that was rolled back do not count either" {
+  deploy "--cpus=2 $configured" "$files"
+  write_service web "--cpus=1 $configured" "$files"
+  on_docker --nth=1 --after 'update *' "$crash_loop"'; put "${db[name.web]}.state" restarting'
+  web
+  assert_status 1
+  assert_output 'restarted with the previous configuration'
+  assert_equal 0 "$(docker fake get web restarts)"
+}
+
+check_repair() { # RESTARTS FILE MEMORY SETTINGS ACTION
+  restore_host empty
+  write_file "$source_file" old
+  deploy "--memory=64m --memory-swap=64m $configured" "$4"
+  docker fake set web "restarts=$1"
+  write_file "$source_file" "$2"
+  write_service web "--memory=$3 --memory-swap=$3 $configured" "$4"
+  web --json
+  assert_status 0
+  assert_output "\"action\":\"$5\""
+  web --status
+  assert_status 0
+}
+
+@test "a change of a container that keeps crashing restarts it, so that the change is judged by itself" {
+  each_row check_repair <<END
+    3 | new | 64m  | $reloadable | restart
+    2 | new | 64m  | $reloadable | reload
+    3 | old | 128m | $files      | restart
+    2 | old | 128m | $files      | update in place
+END
+}
+
+@test "a container without files is restarted with its new limit too" {
+  restore_host empty
+  deploy '--restart=always --memory=64m --memory-swap=64m web:1'
+  docker fake set web restarts=3
+  deploy '--restart=always --memory=128m --memory-swap=128m web:1'
+  assert_output 'web: restart'
+  assert_equal 0 "$(docker fake get web restarts)"
+}
+
 @test "directories, executable files and mount points are copied, and other files are deleted" {
   write_file "$GENERATED/dns/zones/a.zone" zone
   write_file "$GENERATED/core/web/ops1/hook" hook

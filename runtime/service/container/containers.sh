@@ -15,6 +15,7 @@ import service/container/phase service/container/settings
 declare -gA id_of=()        # by role, which is one of the names above
 renamed=''                  # the present name of the container in the role SERVICE, if it has another one
 declare -gA predecessors=() # before an adoption: the entry of `adopts` that selects each container, by ID
+noted_start=''              # see note_start
 
 exists() { [[ -n ${id_of[$1]-} ]]; }
 
@@ -96,6 +97,15 @@ is_crashing() {
   ((${container[$1.restarts]} >= 3)) || return 1
   seconds_since "${container[$1.started]}"
   ((REPLY < 300))
+}
+
+# note_start ID: remembers when the process of an inspected container has started, for the next function.
+note_start() { noted_start=${container[$1.started]}; }
+
+# has_crashed_since_noted ID: tests whether that process has ended.
+has_crashed_since_noted() {
+  [[ -n $noted_start ]] && reinspect_container "$1" || return 1
+  ! is_running "$1" || [[ ${container[$1.started]} != "$noted_start" ]]
 }
 
 # is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
