@@ -3,7 +3,7 @@
 import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
 import service/container/changes service/container/containers service/container/definition service/container/options
 import service/container/settings service/inputs/inputs service/network/isolation service/volumes/data_guards
-import service/volumes/volumes
+import service/volumes/hidden_files service/volumes/volumes
 
 job_action=''     # the result of decide_job: keep, add, update or run
 has_new_inputs='' # set by decide_job if a secret or a configuration file has changed
@@ -12,6 +12,7 @@ has_new_inputs='' # set by decide_job if a secret or a configuration file has ch
 check_job_volumes() {
   check_declared_volumes
   if ! has_deployed_mounts; then
+    find_hidden_files
     find_unmounted_data
   fi
 }

@@ -4,8 +4,8 @@ import common/messages docker/containers host/inventory service/container/adopta
 import service/container/completion service/container/containers service/container/description service/container/limits
 import service/container/options service/container/phase service/container/settings service/inputs/inputs
 import service/inputs/secrets service/network/isolation service/network/names service/network/network
-import service/volumes/contents service/volumes/data_guards service/volumes/volumes service/gate service/health
-import service/outcomes
+import service/volumes/contents service/volumes/data_guards service/volumes/versions service/volumes/volumes
+import service/gate service/health service/outcomes
 
 # The result of `decide`, from the least to the most disruptive:
 #

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The service's part in a move of its data to this host, or to other paths. deploy/moves.sh describes the whole.
 import common/lists common/messages common/report docker/client docker/images docker/volumes host/contents host/data
-import host/storage host/volume_states service/container/definition service/container/description
+import host/storage host/volume_states host/volume_uses service/container/definition service/container/description
 import service/container/image service/container/options service/container/settings service/volumes/anonymous_volumes
 import service/volumes/data_guards service/volumes/volumes service/begin service/blockers service/decision service/surge
 
@@ -35,6 +35,7 @@ receive_volume_here() {
     empty_storage "$storage"
   fi
   forget_contents "$storage" # it may have had data here before
+  forget_uses "$storage"
   report_string storage "$storage"
   print_report volume "$name"
 }

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
-import common/outcomes common/untrusted docker/answers docker/checks docker/containers docker/volumes host/space
-import service/container/completion service/container/containers service/container/settings service/inputs/secrets
-import service/network/unreferenced service/volumes/contents service/volumes/mounts service/volumes/volumes
+import common/outcomes common/paths common/untrusted docker/answers docker/checks docker/containers docker/volumes
+import host/space service/container/completion service/container/containers service/container/settings
+import service/inputs/secrets service/network/unreferenced service/volumes/contents service/volumes/disk_guards
+import service/volumes/mounts service/volumes/volumes
 
 readonly max_check_message_bytes=500
 
@@ -11,6 +12,7 @@ check_message='' # why the last command of execute_check has failed
 # Runs all checks of the service. Its container, if it has one, must have been inspected.
 check_service_outcomes() {
   local id=${id_of[$service]-}
+  check_disks
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
@@ -21,6 +23,20 @@ check_service_outcomes() {
   check_mounts "$id"
   check_guards "$id"
   declared_checks
+}
+
+# Reports each missing disk that no guard protects, and records those that a deployment has not.
+check_disks() {
+  local path
+  local -a paths
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    if find_missing_disk "$path"; then
+      report_check "$service" mount "$path" "$REPLY"
+    elif [[ -O ${path_of[records]} ]] && exists "$service"; then
+      (record_disk "$path") || true # a full disk must not prevent a status
+    fi
+  done
 }
 
 # check_guards ID: reports a data disk without which Docker would start an inspected container.

@@ -325,7 +325,7 @@ commit_action() {
   record_applied_settings "$id" || log_error "cannot write to ${path_of[state]%/*}"
   record_volumes rename
   record_anonymous_volumes "$id"
-  record_data_versions "$id"
+  (record_volume_uses "$id") || log_error "cannot record how $service uses its volumes"
   record_volume_contents
   if [[ $committed != keep:unchanged ]]; then
     flush_action "$id"

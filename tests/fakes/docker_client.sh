@@ -350,6 +350,7 @@ create_container() {
       --env-file=*) while IFS= read -r word; do add_variable "$word"; done <"$value" ;;
       --label=*) put_field "$id" "label.${value%%=*}" "${value#*=}" ;;
       --mount=*) add_mount "$value" ;;
+      --tmpfs=*) put "$id.targets" "${db[$id.targets]-}${value%%:*}"$'\n' ;;
       --publish=*) value=${value%:*} && ports+=" ${value##*:}" ;;
     esac
   done
@@ -618,7 +619,7 @@ run_command() {
     logs | diff) print_field "$command" ;;
     wait) print_field exit_code ;;
     events) echo 'container health_status' ;;
-    cp) find_container "${operands[0]%%:*}" && echo "${db[${db[$id.image]}.passwd]-}" ;;
+    cp) find_container "${operands[0]%%:*}" && echo "${db[${db[$id.image]}.${operands[0]##*/}]-}" ;;
     stats) for_each_operand print_statistics ;;
     'image inspect') for_each_operand inspect_image ;;
     'image ls') list_images ;;

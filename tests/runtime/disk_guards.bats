@@ -131,6 +131,74 @@ END
   assert_output 'so that disk is not mounted or is a different one'
 }
 
+check_unguarded() { # VOLUME
+  restore_host empty
+  mount_disk
+  rmdir "$disk/data"
+  eval "write_volume $1"
+  web
+  assert_equal '' "$(guards)"
+  web --status
+  assert_status 0
+
+  : >"$FAKE/mounts"
+  web --status
+  assert_status 1
+  assert_output "$disk was on the disk at $disk, which is not mounted"
+  web --status --json --checks
+  assert_output 'which is not mounted'
+  web --restart
+  assert_status 2
+  assert_untouched
+
+  mount_disk
+  web --status
+  assert_status 0
+  : >"$FAKE/mounts"
+  web "--init-volume=$disk"
+  web --status
+  assert_status 0
+}
+
+@test "a missing disk is noticed even if it cannot have a guard" {
+  each_row check_unguarded <<END
+    named_volume $disk volume=v
+    named_volume $disk read-only
+    directory $disk read-only
+END
+}
+
+@test "the status records a disk that no deployment has recorded" {
+  restore_host empty
+  mount_disk
+  rmdir "$disk/data"
+  write_volume named_volume "$disk" volume=v
+  web
+  rm -r "$HERD_ROOT/var/lib/herd/volumes/.mounts"
+  web --status
+  : >"$FAKE/mounts"
+  web --status
+  assert_status 1
+}
+
+check_other_disk() { # NEW_MOUNT_POINT STATUS
+  restore_host empty
+  mount_disk
+  write_volume directory "$disk/data" read-only
+  web
+  write_file "$FAKE/mounts" "$1"
+  stub findmnt "[[ \$5 == '$disk'* ]] && echo '$1' || echo /"
+  web --status
+  assert_status "$2"
+}
+
+@test "a disk further down may replace a disk without a guard, but not the one that it was mounted on" {
+  each_row check_other_disk <<END
+    $disk/data     | 0
+    $HERD_ROOT/mnt | 1
+END
+}
+
 @test "the boot unit retries a volume that Docker cannot mount" {
   restore_host empty
   write_service web web:1

@@ -352,40 +352,6 @@ check_data_version() { # VARIABLE PRESENT WANTED [MESSAGE]
 END
 }
 
-check_recorded_version() { # PREPARATION IMAGE OPTIONS [MESSAGE]
-  restore_host removed
-  eval "$1"
-  write_database "$2"
-  run_script core/db.sh ${3:+"$3"}
-  if [[ -z ${4-} ]]; then
-    assert_status 0
-  else
-    assert_status 2
-    assert_output "$4"
-  fi
-}
-
-write_database() { write_service db "$1" "data_versions=('VERSION [0-9]+ major version')"; } # IMAGE
-
-@test "the version of a database is remembered after its container was removed" {
-  local version
-  new_host
-  for version in 1.0 1.1 2.0; do
-    docker fake image "db:$version" "env.VERSION=$version" volumes=/data
-  done
-  write_database db:1.0
-  run_script core/db.sh
-  write_file "$docker_volumes/$(docker fake get db mount./data)/_data/table" rows
-  docker rm --force db
-  save_host removed
-  each_row check_recorded_version <<'END'
-    :                                  | db:1.1 |
-    :                                  | db:2.0 |                     | '1.0' -> '2.0'
-    :                                  | db:2.0 | --allow-init-change
-    rm "$docker_volumes"/*/_data/table | db:2.0 |
-END
-}
-
 check_former_name() { # PREPARATION IMAGE_VOLUME OPTIONS [MESSAGE]
   check_guard "docker fake image new:1 volumes=$2; $1" \
     'service=new; image_id_of new:1; image_id=$REPLY; steps() { require_no_former_name; }' "${3-}" "${4-}"

@@ -134,6 +134,9 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
     for (const auto& [variable, pattern, subject] : official->facts->versions) {
       container.data_versions.push_back(word(fmt::format("{} {} {}", variable, pattern, subject)));
     }
+    if (const auto& variable = official->facts->data_variable; !variable.empty()) {
+      container.data_versions.push_back(word(variable + " .*[^/] data directory"));
+    }
     if (const auto& command = official->facts->password_change; !command.empty()) {
       container.password_change = word(command);
     }

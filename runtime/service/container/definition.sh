@@ -104,6 +104,20 @@ mount_source() {
   done
 }
 
+# list_mount_points ARRAY_NAME: fills an array with the paths in the container at which the command mounts anything.
+list_mount_points() {
+  local -n mount_points=$1
+  local flag quote='"'
+  mount_points=()
+  for flag in "${flags[@]}"; do
+    if [[ $flag =~ ^--mount=.*,\"target=(([^\"]|\"\")*)\" ]]; then
+      mount_points+=("${BASH_REMATCH[1]//$quote$quote/$quote}")
+    elif [[ $flag =~ ^--mount=.*,target=([^,]*) || $flag =~ ^--tmpfs=([^:]*) ]]; then
+      mount_points+=("${BASH_REMATCH[1]}")
+    fi
+  done
+}
+
 # is_mount_point TARGET: tests whether the command mounts anything at a path in the container.
 is_mount_point() {
   local flag

@@ -106,16 +106,24 @@ container_uid() {
   esac
 }
 
-# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
-# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
-uid_in_image() {
-  local user=$1 reader=$service.herd-passwd entries='' name uid
-  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
-  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
-    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
-    docker_quiet rm --volumes "$reader" || true
-  fi
+# print_container_file CONTAINER PATH PATTERN: prints the lines of a file that match PATTERN. It may be a link or a
+# device, so it is not unpacked: the lines of a file are also lines of its archive.
+print_container_file() { container_lines 60 "$3" cp --follow-link "$1:$2" -; }
 
+# print_image_file PATH PATTERN: does the same for the image, through a container that is never started. Prints nothing
+# if the file is missing, and fails if that container cannot be created.
+print_image_file() {
+  local reader=$service.herd-passwd
+  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
+  docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_id" || return 1
+  print_container_file "$reader" "$1" "$2" || true
+  docker_quiet rm --volumes "$reader" || true
+}
+
+# uid_in_image NAME: looks up a user in the image's /etc/passwd.
+uid_in_image() {
+  local user=$1 entries name uid
+  entries=$(print_image_file /etc/passwd '[^:]+:[^:]*:[0-9]{1,10}(:.*)?') || true
   while IFS=: read -r name _ uid _; do
     if [[ $name == "$user" ]]; then
       echo "$uid"

@@ -18,7 +18,7 @@ guarded_volumes=() # the names of the volumes whose writers wait for this job; s
 external_init_env=()
 
 # For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
-data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable that identifies the format or the place of its data
 password_change='' # the command in the container that changes a password
 
 # "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose

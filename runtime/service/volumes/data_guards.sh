@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
 import common/lists common/messages common/paths docker/containers docker/images docker/volumes host/data host/inventory
-import host/records host/removal host/storage host/volume_states service/container/containers
+import host/records host/removal host/storage host/volume_states host/volume_uses service/container/containers
 import service/container/definition service/container/description service/container/image service/container/options
 import service/container/settings service/inputs/inputs service/inputs/secrets service/volumes/anonymous_volumes
-import service/volumes/contents service/volumes/markers service/volumes/volumes
+import service/volumes/contents service/volumes/hidden_files service/volumes/markers service/volumes/versions
+import service/volumes/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -13,6 +14,7 @@ check_volumes() {
   check_declared_volumes
   find_anonymous_volumes
   find_covered_data
+  find_hidden_files
   find_unmounted_data
 }
 
@@ -20,6 +22,7 @@ check_volumes() {
 require_kept_data() {
   require_valid_copies
   require_declared_data
+  require_no_hidden_files
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
@@ -71,9 +74,10 @@ require_declared_data() {
   done
 }
 
-# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
-# `abandoned` itself.
+# Fails a probe if require_kept_data would refuse the update. The caller judges `abandoned` itself, and a planner also
+# what it can repair by a move or a restore.
 require_data_in_place() {
+  require_no_hidden_files
   [[ -z $is_run_by_herdc ]] || return 0
   require_valid_copies
   require_declared_data
@@ -251,93 +255,24 @@ require_unshared_mount() {
 
 # --- Data that another container has initialized ---
 
-# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
-# would initialize its data anyway, or if the user has allowed a change.
-find_initialized_container() {
-  local id number
-  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
-  inspect_role "$service"
-  id=$REPLY
+# record_volume_uses ID: records how the service's inspected container uses its volumes, once it is certain to stay.
+record_volume_uses() {
+  local id=$1 number name storage
+  local -a lines
+  local -A versions
+  read_container_versions "$id" versions
   for number in ${container[$id.mounts]}; do
     mounted_storage "$id" "$number"
-    if has_files "$REPLY"; then
-      REPLY=$id
-      return 0
-    fi
-  done
-  return 1
-}
-
-# record_data_versions ID: records the `data_versions` of the service's inspected container, which may be removed.
-record_data_versions() {
-  local id=$1 name value
-  local -a lines=()
-  for name in "${data_versions[@]%% *}"; do
-    value=${container[$id.env.$name]-}
-    lines+=("$name ${value%%$'\n'*}")
-  done
-  update_record "${path_of[data_versions]/<service>/$service}" "${lines[@]}"
-}
-
-# read_data_versions ARRAY_NAME: fills an associative array, by variable, from the present container or else from the
-# record. Leaves it empty if there is no data, or if that container has the new image.
-read_data_versions() {
-  local -n version_in=$1
-  local file=${path_of[data_versions]/<service>/$service} id name value
-  if find_initialized_container; then
-    id=$REPLY
-    [[ ${container[$id.image]} != "$image_id" ]] || return 0
-    for name in "${data_versions[@]%% *}"; do
-      version_in["$name"]=${container[$id.env.$name]-}
+    storage=$REPLY lines=()
+    is_anonymous "$storage" || [[ -n $storage && ${writable_volumes[$storage]--} != - ]] || continue
+    for name in "${!versions[@]}"; do
+      lines+=("version $name ${versions[$name]}")
     done
-  elif [[ -f $file ]] && ! exists "$service" && has_filled_volume; then
-    while read -r name value; do
-      version_in["$name"]=$value
-    done <"$file"
-  fi
-}
-
-# Tests whether the new container would find files in a volume that it writes to.
-has_filled_volume() {
-  local storage
-  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
-    if has_files "$storage"; then
-      return 0
-    fi
+    add_covered_paths "$storage" lines
+    writers_of "$storage"
+    record_use "$storage" "$service" "$REPLY" "${lines[@]}"
   done
-  return 1
-}
-
-# Exits if the new image differs in one of `data_versions` from the one that has written the data. Does nothing while
-# the image is not on this host.
-require_same_data_version() {
-  local entry name pattern subject present wanted
-  local -A written=()
-  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] || return 0
-  [[ -z ${options[allow_init_change]} ]] || return 0
-  read_data_versions written
-  ((${#written[@]} > 0)) || return 0
-  for entry in "${data_versions[@]}"; do
-    read -r name pattern subject <<<"$entry"
-    present=${written[$name]-} wanted=${image_details[$image_id.env.$name]-}
-    if ! have_same_match "$pattern" "$present" "$wanted"; then
-      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
-        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
-        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
-    fi
-  done
-}
-
-# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
-have_same_match() {
-  local pattern=$1 first='' second=''
-  if [[ $2 =~ $pattern ]]; then
-    first=${BASH_REMATCH[0]}
-  fi
-  if [[ $3 =~ $pattern ]]; then
-    second=${BASH_REMATCH[0]}
-  fi
-  [[ $first == "$second" ]]
+  update_record "${path_of[data_versions]/<service>/$service}" # the new records replace it
 }
 
 # Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
@@ -403,11 +338,6 @@ die_of_init_change() {
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
     "$(name_init_option)"
-}
-
-name_init_option() {
-  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
-  advice ' (--allow-init-change for this script)' ''
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the

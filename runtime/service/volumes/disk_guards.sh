@@ -8,7 +8,9 @@
 # the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
-import common/files common/messages common/paths docker/containers host/ownership host/volume_files
+#
+# Some directories cannot have a guard. The host records their mount points, so that at least the scripts notice.
+import common/files common/messages common/paths docker/containers host/ownership host/records host/volume_files
 import service/container/options service/container/settings
 
 readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
@@ -51,13 +53,45 @@ needs_guard() {
   [[ -z ${guard[is_inside]} || -n $(find "${guard[directory]}" -mindepth 1 -print -quit) ]]
 }
 
-# require_guard PATH: exits if a directory has lost its guard.
+# require_guard PATH: exits if a directory has lost its guard or its disk.
 require_guard() {
-  local path=$1
-  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
-    die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
-      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
+  local path=$1 problem
+  if may_be_empty "$path"; then
+    return 0
+  elif was_guarded "$path"; then
+    ! has_entry "${guard[file]}" || return 0
+    problem="$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a different one"
+  else
+    find_missing_disk "$path" || return 0
+    problem=$REPLY
   fi
+  die "$could_not_run" "$problem; nothing was changed. Mount it, or use $(init_option "$path") to start $service" \
+    "without it"
+}
+
+# find_missing_disk PATH: tests whether the recorded disk of a directory without a guard is gone, and then describes
+# that in REPLY. Another disk may take its place at a mount point further down.
+find_missing_disk() {
+  local path=$1 recorded present
+  [[ -d ${path_of[unguarded_disks]} ]] && locate_guard "$path" || return 1
+  read -r recorded 2>/dev/null <"${path_of[unguarded_disks]}/${guard[key]}" || return 1
+  ! was_guarded "$path" && ! mountpoint -q -- "$recorded" || return 1
+  if is_on_data_disk "$path"; then
+    present=$(findmnt --noheadings --output TARGET --target "$path" | tail -n 1)
+    [[ $recorded == "$present"/* ]] || return 1
+  fi
+  REPLY="$path was on the disk at $recorded, which is not mounted"
+}
+
+# record_disk PATH: records the disk of a directory without a guard, or that it has none. It must not be missing.
+record_disk() {
+  local path=$1 mount_point=''
+  if ! was_guarded "$path" && is_on_data_disk "$path"; then
+    mount_point=$(findmnt --noheadings --output TARGET --target "$path" | tail -n 1)
+  fi
+  [[ -n $mount_point || -d ${path_of[unguarded_disks]} ]] || return 0
+  locate_guard "$path"
+  update_record "${path_of[unguarded_disks]}/${guard[key]}" ${mount_point:+"$mount_point"}
 }
 
 # write_guard PATH: creates the guard of a checked directory, if it needs one.

@@ -21,7 +21,8 @@ import service/volumes/unowned_volumes
 #   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
-#   data_path     the directory that gets a guard if it is on a data disk; may be empty
+#   disk_path     its directory on the host, also that of a named volume that binds one; may be empty
+#   data_path     the same, if it gets a guard on a data disk
 volume_storage=()
 declare -gA volume=()
 
@@ -39,7 +40,7 @@ declare_volume() {
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
     [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
-    [is_transient]='' [is_replicated]=''
+    [disk_path]='' [is_transient]='' [is_replicated]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -55,12 +56,14 @@ declare_volume() {
       option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
     esac
   done
+  if [[ ${fields[type]} == directory ]]; then
+    fields[disk_path]=$storage
+  elif [[ ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind && ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
+    fields[disk_path]=${BASH_REMATCH[1]}
+  fi
   # Without `requires_mount`, a read-only directory may belong to the system, such as /sys.
-  if [[ ${fields[type]} == directory && (${fields[name]} != - || -n ${fields[mount_point]}) ]]; then
-    fields[data_path]=$storage
-  elif [[ ${fields[name]} != - && ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind ]] &&
-    [[ ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
-    fields[data_path]=${BASH_REMATCH[1]}
+  if [[ ${fields[name]} != - || (${fields[type]} == directory && -n ${fields[mount_point]}) ]]; then
+    fields[data_path]=${fields[disk_path]}
   fi
 
   volume_storage+=("$storage")
@@ -78,6 +81,17 @@ declare_volume() {
 load_volumes() {
   volume_storage=() volume=() writable_volumes=()
   directories
+}
+
+# writers_of STORAGE: returns the field `writers` in REPLY. An anonymous volume has only this service.
+writers_of() {
+  local i
+  REPLY=$service
+  for i in "${!volume_storage[@]}"; do
+    if [[ ${volume_storage[i]} == "$1" ]]; then
+      REPLY=${volume[$i.writers]}
+    fi
+  done
 }
 
 # is_exclusive_volume INDEX: tests for a directory or a Docker volume that the service writes to, and no stranger may.
@@ -163,13 +177,13 @@ record_transient_volumes() {
 
 # --- Guards ---
 
-# data_paths ARRAY_NAME: fills an array with the `data_path` of the volumes, without duplicates.
+# data_paths ARRAY_NAME [FIELD]: fills an array with the `data_path` of the volumes, or their FIELD, without duplicates.
 data_paths() {
   local -n found_paths=$1
-  local i
+  local field=${2:-data_path} i
   found_paths=()
   for i in "${!volume_storage[@]}"; do
-    is_listed "${volume[$i.data_path]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.data_path]}")
+    is_listed "${volume[$i.$field]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.$field]}")
   done
 }
 
@@ -228,13 +242,11 @@ check_declared_volumes() {
 
 # check_data_path INDEX: the marker of a writable directory on a data disk has already identified that disk.
 check_data_path() {
-  local path=${volume[$1.data_path]}
+  local path=${volume[$1.disk_path]}
   if [[ ${volume[$1.type]} == directory && -n ${volume[$1.is_writable]} ]] && is_on_data_disk "$path"; then
     return 0
   elif [[ -n $path ]]; then
-    require_guard "$path"
-  elif [[ ${volume[$1.type]} == directory ]]; then
-    require_guard "${volume_storage[$1]}" # it has one if another service writes to it, as for a backup
+    require_guard "$path" # a read-only one has a guard if another service writes to it, as for a backup
   fi
 }
 
@@ -430,6 +442,10 @@ create_volumes() {
   data_paths paths
   for path in "${paths[@]}"; do
     write_guard "$path"
+  done
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    record_disk "$path"
   done
 }
 
