@@ -43,7 +43,7 @@ find_latest_backup() {
   printf %s "$id"
 }
 
-# Tests whether a backup lacks files that could not be read.
+# Tests whether a backup lacks files that could not be read, or may have an inconsistent copy of one.
 is_incomplete() { # ID
   local snapshots
   snapshots=$(list_snapshots) || exit
@@ -53,8 +53,8 @@ is_incomplete() { # ID
 # Exits if the latest backup is incomplete, because only a person can choose between it and an earlier one.
 require_complete() { # ID
   if is_incomplete "$1"; then
-    die "the latest backup of $BACKUP_NAME, ${1:0:8}, lacks files that could not be read; make a new one, or restore" \
-      "this one or an earlier one with \`herdc run $BACKUP_NAME-restore -- ID\`"
+    die "the latest backup of $BACKUP_NAME, ${1:0:8}, lacks files that could not be read, or may be inconsistent;" \
+      "make a new one, or restore this one or an earlier one with \`herdc run $BACKUP_NAME-restore -- ID\`"
   fi
 }
 

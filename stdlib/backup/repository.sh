@@ -45,6 +45,7 @@ readonly locations=/runs/locations # those in which these jobs have used a repos
 readonly has_backed_up=/runs/has-backed-up
 readonly incomplete_status=3 # "Exit status codes" in https://restic.readthedocs.io/en/stable/040_backup.html
 starts_over=''
+declare -A inconsistent=() # why a file may be inconsistent, by its path in the next snapshot
 
 # Waits for the other jobs of the backup. Afterwards, every other container in the file `containers` has ended.
 wait_for_turn() {
@@ -106,17 +107,29 @@ save_emptied() { # ARGUMENT...
   echo "volume $HERD_EMPTIED_VOLUMES was emptied, so no backup expires, and a restore uses this one only by its ID"
 }
 
-# Exits after restic has saved a snapshot without the files that it could not read.
-fail_incomplete() {
+# Exits after restic has saved a snapshot that lacks a good copy of some files.
+fail_incomplete() { # PROBLEM
   local id
   id=$(find_latest_backup)
   restic tag --add=incomplete "$id"
-  die "the backup lacks the unreadable files above, so no backup expires, and a restore uses this one only by its ID"
+  die "the backup $1, so no backup expires, and a restore uses this one only by its ID"
+}
+
+# Prints the reasons for the `inconsistent` files of the latest snapshot. A pattern may have excluded the others.
+describe_inconsistent() {
+  local id path paths
+  for path in "${!inconsistent[@]}"; do
+    id=$(find_latest_backup) || exit
+    paths=$(restic --no-lock ls "$id" "$path") || exit
+    if [[ $paths$'\n' == *$'\n'"$path"$'\n'* || $paths == "$path" ]]; then
+      echo "${inconsistent[$path]}"
+    fi
+  done
 }
 
 # Makes a snapshot, and deletes the expired ones.
 save() { # ARGUMENT...
-  local status=0
+  local status=0 reasons
   if was_emptied; then
     save_emptied "$@"
     return
@@ -125,8 +138,12 @@ save() { # ARGUMENT...
   restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@" || status=$?
   ((status == 0 || status == incomplete_status)) || exit "$status"
   require_current_generation # it may have been raised meanwhile
+  reasons=$(describe_inconsistent)
+  printf %s "${reasons:+$reasons$'\n'}" >&2
   if ((status == incomplete_status)); then
-    fail_incomplete
+    fail_incomplete "lacks the unreadable files above"
+  elif [[ -n $reasons ]]; then
+    fail_incomplete "has everything, but the data above may be inconsistent"
   fi
   touch "$has_backed_up"
   restic forget --group-by=host --keep-within="${BACKUP_KEEP_DAYS}d" --prune # the path can differ between backups
@@ -190,7 +207,14 @@ run_job() {
     restore | recover)
       if [[ ${*: -1} == --print-time ]]; then
         id=$(resolve_backup latest)
+        restic --no-lock snapshots
         print_backup_time "$id"
+      elif [[ $action == restore && ${1-} == --print-time ]]; then
+        id=$(resolve_backup "$2")
+        print_backup_time "$id"
+      elif [[ " $* " == *' --print-time '* ]]; then
+        die "this job loads only the latest backup; for another one, run the job $BACKUP_NAME-restore with" \
+          "\`-- ${*: -1} --replace\`"
       else
         remove_stale_locks
         restic snapshots

@@ -7,8 +7,8 @@
 #   restic-job first [FLAG...]    Do that unless there is a backup, and fail unless the destination is writable
 #   restic-job test               Restore the latest backup to /herd-work, and verify its files and SQLite databases
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
-#   restic-job restore --print-time
-#                                 Print the time of the latest backup
+#   restic-job restore --print-time [ID]
+#                                 Print the time of a backup
 #   restic-job guard [--claim|--init]
 #                                 Fail if /data is empty, but has a backup. --init accepts that, and --claim makes this
 #                                 copy the current one. BACKUP_VOLUMES has the names of the volumes in /data. With
@@ -102,7 +102,13 @@ back_up() { # FLAG...
   save_volume "$@"
 }
 
-restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
+restore_to() { # ID TARGET
+  local -a flags=(--verify)
+  if [[ $(restic restore --help) == *--sparse* ]]; then # the restic of Debian 12 lacks it
+    flags+=(--sparse)
+  fi
+  restic restore "$1" --target="$2/" --exclude="/data/$marker" "${flags[@]}"
+}
 
 test_latest() {
   local id
@@ -113,25 +119,35 @@ test_latest() {
 
 require_empty_volume() { is_empty /data || die "the volume is not empty; stop its service, and move its files away"; }
 
+move_contents() { find "$1" -mindepth 1 -maxdepth 1 -exec mv --target-directory="$2" {} +; } # DIRECTORY TARGET
+
 # The files get their places only when all are there, because a service may start as soon as its volume has any.
 restore() { # [ID]
-  local id
+  local id modified
   require_empty_volume
   id=$(resolve_backup "${1:-latest}")
   trap 'rm -rf "$staging"' EXIT
   rm -rf "$staging"
+  mkdir "$staging"
+  setfacl --remove-default "$staging" # or all files would inherit the access list of the empty volume
   restore_to "$id" "$staging"
+  modified=$(stat --format=%y "$staging/data")
   put_databases_in_place "$staging"
   ! is_empty "$staging/data" || die "the backup $id has no files"
   require_empty_volume
   raise_generation "$id" # not earlier, because that makes it the latest backup
   find /data -mindepth 1 -depth -type d -empty ! -path "/data/$marker" ! -path /data/lost+found -delete
-  chown --reference="$staging/data" /data
-  chmod --reference="$staging/data" /data
   if [[ -e /data/lost+found ]]; then
     rm -rf "$staging/data/lost+found"
   fi
-  find "$staging/data" -mindepth 1 -maxdepth 1 -exec mv --target-directory=/data {} +
+  # /data is a mount point, so it cannot be replaced. It gets all attributes of the emptied copy instead.
+  mkdir "$staging/contents"
+  move_contents "$staging/data" "$staging/contents"
+  setfacl --remove-all --remove-default /data
+  cp --archive --no-target-directory "$staging/data" /data
+  move_contents "$staging/contents" /data
+  rm -r "$staging"
+  touch --date="$modified" /data
   sync --file-system /data
 }
 

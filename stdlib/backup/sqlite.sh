@@ -1,10 +1,13 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # variables are shared with restic.sh
+# shellcheck disable=SC2034,SC2154 # variables are shared with restic.sh
 # SQLite databases in a backup of files. Their live files are left out of the snapshot's /data, and a restore puts the
 # copies in these directories of the snapshot in their place:
 #
 #   /herd-consistent/herd-files   The copies that SQLite has made. They have no journal files.
 #   /herd-verbatim/herd-files     The files that are idle, or that SQLite cannot copy, with their journal files.
+#
+# An encrypted database has no header, so only its journal files show what it is. A database that keeps changing, and
+# that SQLite cannot copy, stays in /data, and is reported.
 #
 # All directories have the prefix `herd-`, because a pattern such as `--exclude=work` matches any part of a path.
 #
@@ -16,6 +19,8 @@ readonly consistent=herd-consistent verbatim=herd-verbatim
 readonly journal_suffixes=(-journal -wal -shm)
 readonly max_database_attempts=10
 readonly busy_milliseconds=3000
+readonly watch_seconds=3
+readonly min_page_bytes=512
 readonly nobody=65534
 
 # --- The sandbox ---
@@ -42,15 +47,57 @@ run_sqlite() { sandboxed '' sqlite3 -batch -bail -readonly "$@"; } # FILE COMMAN
 
 # --- Backups ---
 
+find_files() { find /data -ignore_readdir_race -path "/data/$marker" -prune -o -type f "$@"; } # EXPRESSION...
+
+# The header ends with a null byte. The file may have been deleted.
+has_header() { # NAME
+  local header
+  IFS= read -r -d '' -n 16 header 2>/dev/null <"/data/$1" && [[ $header == 'SQLite format 3' ]]
+}
+
 # Prints the paths in the sandbox of the files with SQLite's header, each with a null byte.
 find_databases() {
-  local file header
+  local file
   while IFS= read -r -d '' file; do
-    # The header ends with a null byte. The file may have been deleted.
-    if IFS= read -r -d '' -n 16 header 2>/dev/null <"/data/$file" && [[ $header == 'SQLite format 3' ]]; then
+    if has_header "$file"; then
       printf '/herd-files/%s\0' "$file"
     fi
-  done < <(find /data -ignore_readdir_race -path "/data/$marker" -prune -o -type f -size +15c -printf '%P\0')
+  done < <(find_files -size +15c -printf '%P\0')
+}
+
+# Prints the names of the journal files, each with a null byte. They may exist only during a transaction, so this
+# watches the files for a moment that have just changed, and whose size fits an encrypted database.
+find_journals() {
+  local entry file deadline
+  local -A watched=()
+  find_files \( -name '*-journal' -o -name '*-wal' -o -name '*-shm' \) -printf '%P\0'
+  while IFS= read -r -d '' entry; do
+    if ((${entry%% *} % min_page_bytes == 0)) && ! has_header "${entry#* }"; then
+      watched[${entry#* }]=yes
+    fi
+  done < <(find_files -mmin -1 ! -empty ! -name '*-journal' ! -name '*-wal' ! -name '*-shm' -printf '%s %P\0')
+
+  deadline=$((SECONDS + watch_seconds))
+  while ((${#watched[@]} > 0 && SECONDS < deadline)); do
+    for file in "${!watched[@]}"; do
+      if [[ -n ${watched[$file]} && (-e /data/$file-journal || -e /data/$file-wal) ]]; then
+        printf '%s-journal\0' "$file"
+        watched[$file]=''
+      fi
+    done
+  done
+}
+
+# Prints the paths in the sandbox of the files that have journal files, but no header, each with a null byte.
+find_encrypted_databases() {
+  local journal file
+  [[ -d /herd-work/herd-files ]] || return 0
+  while IFS= read -r -d '' journal; do
+    file=${journal%-*}
+    if [[ -f /data/$file && ! -L /data/$file ]] && ! has_header "$file"; then
+      printf '/herd-files/%s\0' "$file"
+    fi
+  done < <(find_journals) | sort --zero-terminated --unique
 }
 
 # Sets the array `live_files` to a database and the journal files that it has now.
@@ -58,7 +105,7 @@ find_live_files() { # DATABASE
   local file
   live_files=()
   for file in "$1" "${journal_suffixes[@]/#/"$1"}"; do
-    if [[ -f /herd-work$file ]]; then
+    if [[ -f /herd-work$file || -L /herd-work$file ]]; then
       live_files+=("$file")
     fi
   done
@@ -113,26 +160,31 @@ keep_bytes_if_idle() { # DATABASE BEFORE
   fi
 }
 
-# Copies a database unless it has been deleted, or exits.
+# Copies a database unless it has been deleted. Otherwise, prints the reason and fails.
 copy_database() { # DATABASE
-  local attempt before error='' name=${1#/herd-files/}
+  local attempt before error='it is encrypted, or is no database' name=${1#/herd-files/}
   for ((attempt = 0; attempt < max_database_attempts; ++attempt)); do
     [[ -f /data/$name ]] || return 0
-    { exec 8<"/data/$name" && keep_journal_files <&8; } || continue
-    before=$(describe_live_files "$1") || continue
-    if error=$(copy_with_sqlite "$1" 2>&1); then
-      keep_bytes_if_idle "$1" "$before"
-      return 0
+    if has_header "$name"; then
+      { exec 8<"/data/$name" && keep_journal_files <&8; } || continue
+      before=$(describe_live_files "$1") || continue
+      if error=$(copy_with_sqlite "$1" 2>&1); then
+        keep_bytes_if_idle "$1" "$before"
+        return
+      fi
+      discard_copy "/$consistent$1"
     fi
-    discard_copy "/$consistent$1"
     if copy_unchanged "$1"; then
-      echo "${name@Q} is saved as it is, because SQLite cannot copy it: $error"
+      echo "${name@Q} is saved as it is, because SQLite cannot copy it: $error" >&2
       return 0
     fi
     discard_copy "/$verbatim$1"
+    sleep "0.$attempt" # for a burst of writes to end
   done
-  die "cannot back up ${name@Q}: it keeps changing or Docker's disk is full, and SQLite cannot copy it: $error." \
-    "To leave it out, add \`--exclude=/data/$name\` to the job's \`flags\`"
+  echo "cannot back up ${name@Q} consistently: it keeps changing or Docker's disk is full, and SQLite cannot copy it:" \
+    "$error. Back it up while it is idle, or let its program write a dump, and add \`--exclude=/data/$name\` to the" \
+    "job's \`flags\`"
+  return 1
 }
 
 # Tests whether a flag excludes a path or one of its directories literally. Only restic evaluates other patterns.
@@ -151,16 +203,19 @@ is_excluded() { # PATH FLAG...
 # with the copies to an array with the flags of `restic backup`, which must run in /herd-work.
 copy_databases() {
   local -n arguments=$1
-  local database file flag previous=''
+  local database file flag reason previous=''
   local -a databases live_files exclusions=() patterns=()
-  mapfile -d '' databases < <(find_databases)
+  mapfile -d '' databases < <(find_encrypted_databases && find_databases)
   ((${#databases[@]} > 0)) || return 0
   [[ -d /herd-work/herd-files ]] ||
     die "the volume has a SQLite database, so the job must also mount it at /herd-work/herd-files"
   prepare_sandbox
   for database in "${databases[@]}"; do
     ! is_excluded "/data${database#/herd-files}" "${arguments[@]}" || continue
-    (copy_database "$database") # the end of the subshell releases its lock
+    if ! reason=$(copy_database "$database"); then # the end of the subshell releases its lock
+      inconsistent["/data${database#/herd-files}"]=$reason
+      continue
+    fi
     for file in "/data${database#/herd-files}"{,-journal,-wal,-shm}; do
       if [[ ! -d $file ]]; then
         exclusions+=("--exclude=${file//[][*?\\]/\\&}")
@@ -226,6 +281,6 @@ put_databases_in_place() { # DIRECTORY
       else
         echo "${name@Q} is left out, because its directory was excluded or deleted during the backup"
       fi
-    done < <(find "$copies" -type f -printf '%P\0')
+    done < <(find "$copies" ! -type d -printf '%P\0')
   done
 }

@@ -29,6 +29,7 @@ herdc_test(integration/alert_messages SET integration NEEDS herdc
 herdc_integration_test(hosts/ansible SET integration SMOKE)
 herdc_integration_test(hosts/ansible_apps SET integration)
 herdc_integration_test(images/audit SET integration SMOKE)
+herdc_integration_test(library/backup_scripts SET integration)
 herdc_integration_test(hosts/boot SET integration TIMEOUT 1800)
 herdc_integration_test(images/build_cache SET integration)
 herdc_integration_test(images/checkout SET integration)

@@ -44,15 +44,38 @@ count_tables() {
   sql --execute="SELECT count(*) FROM information_schema.tables WHERE table_schema NOT IN ($own_schemas)"
 }
 
+# Prints the number of tables, such as those of MyISAM and Aria, whose rows a transaction does not keep from changing.
+# Those of MEMORY do not even survive a restart, so they are not worth a lock.
+count_unversioned_tables() {
+  sql --execute="SELECT count(*) FROM information_schema.tables JOIN information_schema.engines USING (engine)
+    WHERE table_schema NOT IN ($own_schemas) AND transactions <> 'YES' AND engine NOT IN ('MEMORY', 'BLACKHOLE')"
+}
+
+dump_with() { # FLAG DATABASE...
+  "${dumper[@]}" "${login[@]}" --default-character-set=utf8mb4 --max-allowed-packet=1G "$1" --routines --events \
+    --hex-blob --no-tablespaces --add-drop-database --databases -- "${@:2}" >databases.sql
+}
+
 write_dump() {
-  local names
+  local names count error
   local -a databases
   names=$(sql --execute="SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN ($own_schemas)")
   : >databases.sql
   [[ -n $names ]] || return 0
   mapfile -t databases <<<"$names"
-  "${dumper[@]}" "${login[@]}" --default-character-set=utf8mb4 --max-allowed-packet=1G --single-transaction --routines \
-    --events --hex-blob --no-tablespaces --add-drop-database --databases -- "${databases[@]}" >databases.sql
+  count=$(count_unversioned_tables)
+  if ((count > 0)); then
+    echo "writers wait during the dump, because $count tables have no transactions"
+    # The first lock needs the privilege RELOAD. The second one covers one database at a time.
+    if dump_with --lock-all-tables "${databases[@]}" 2>/dev/null ||
+      error=$(dump_with --lock-tables "${databases[@]}" 2>&1); then
+      return 0
+    fi
+    # shellcheck disable=SC2034 # repository.sh reads it
+    inconsistent["$PWD/databases.sql"]="cannot lock the tables without transactions: $error. Grant LOCK TABLES to"
+    inconsistent["$PWD/databases.sql"]+=" the login of the backup, or convert them to InnoDB"
+  fi
+  dump_with --single-transaction "${databases[@]}"
 }
 
 load_dump() { sql --max-allowed-packet=1G --binary-mode <databases.sql; }
