@@ -11,7 +11,9 @@
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "tools/plan/access.h"
+#include "tools/plan/changed_secrets.h"
 #include "tools/plan/conflicts.h"
+#include "tools/plan/data_conflicts.h"
 #include "tools/plan/moves.h"
 #include "tools/plan/needs_planner.h"
 #include "tools/plan/password_gaps.h"
@@ -28,6 +30,11 @@ void check_ledgers(const PlanContext& context) {
   const LedgerChange change{context.old_ledger, context.new_ledger, context.after.model};
   auto conflicts = ledger::conflicts(change.before, change.after, context.scope.changeable_volumes);
   drop_declared_moves(change, conflicts);
+  // The first advice for a conflict of the data is a move, which would take the backups along.
+  if (std::ranges::none_of(conflicts, &ledger::Entry::is_data, &ledger::Conflict::lost)) {
+    check_local_backups(change, context.scope.changeable_volumes, context.sink);
+  }
+  std::ranges::move(changed_secrets(context.before.model, change), std::back_inserter(conflicts));
   // No declaration helps if a scheduler rejects the change (HERD7033).
   for (const auto& planned : context.resource_changes) {
     if (planned.action != Action::refuse) continue;

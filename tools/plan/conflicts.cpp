@@ -9,9 +9,11 @@
 #include "compiler/backend/api/changes.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/secrets_file.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
+#include "tools/plan/changed_secrets.h"
 #include "tools/plan/data_conflicts.h"
 
 namespace herdc::diff {
@@ -138,10 +140,11 @@ class FixedValueCheck {
     const bool is_external = !now.site.empty() && external.contains(now.subject);
     if (!is_first(is_external ? now.site : workload.name + " " + now.subject)) return;
     const bool is_directory = now.site.starts_with('/');
-    const auto* effect = is_external || now.site.empty() ? "has no effect on"
-                         : is_directory                  ? "abandons"
-                                                         : "can damage";
+    const auto* effect = is_external || is_directory ? "abandons"
+                         : now.site.empty()          ? "has no effect on"
+                                                     : "can damage";
     auto& error = sink_.report(catalog::init_variable_changed, now.span, now.subject, effect, workload.name);
+    if (conflict.lost.value == now.value) note_secrets(error, workload, now.subject);
     if (is_external) {
       const auto& [location, span] = external.at(now.subject);
       error
@@ -164,6 +167,17 @@ class FixedValueCheck {
               fmt::format("the {} changes from {} to {}", version->subject, conflict.lost.value, now.value))
           .with_hint(
               "keep the previous tag, or make a backup and upgrade the data; see `herdc explain HERD7053`");
+    }
+  }
+
+  /// Explains a conflict of `changed_secrets`. Setting the old value again would give it a new version.
+  void note_secrets(diagnostics::Diagnostic& error, const model::Declaration& workload,
+                    const std::string& variable) const {
+    for (const auto secret : stored_secrets_in(model_, workload, variable)) {
+      error.with_note(
+          secret->span,
+          fmt::format("this secret has another value; to undo that, restore its lines in {} from git",
+                      model::secrets_file_name(model_.environment)));
     }
   }
 

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/api/changes.h"
 #include "compiler/formats/artifact/advice.h"
+#include "compiler/model/ledger/local_backups.h"
 #include "compiler/model/topology/engines/storage.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/workloads.h"
@@ -102,6 +103,9 @@ class DeclaredMoves {
         if (other.host != moved.host || find_writer(change_.after, other.location()) != nullptr) continue;
         if (companions_.insert(other.location()).second) add_companions(other.location());
       }
+      for (const auto& other : ledger::entries_of(change_.before, user.workload, Kind::exempt)) {
+        if (ledger::is_local_backups(other) && other.host == moved.host) companions_.insert(other.location());
+      }
     }
   }
 
@@ -131,6 +135,20 @@ class DataReport {
         report_service(model::ServiceView(workload), own);
       }
       explain_rename(workload, own, mark);
+    }
+  }
+
+  void report_backups() const {
+    for (const auto& conflict : conflicts_) {
+      const auto &old = conflict.lost, &now = *conflict.actual;
+      auto& error =
+          sink_.report(catalog::data_left_behind, declaration_of(model_, now.workload).span, now.workload,
+                       "no backups on " + now.host, fmt::format("in `{}` on {}", old.value, old.host));
+      add_hint_for_used_block(error, {conflict});
+      error.with_hint(fmt::format("copy that directory to {} unless the backups are not needed, and {}",
+                                  now.host, advise_previous(conflict, Relocation::Action::leave)));
+      error.with_hint(
+          "if the volume that they belong to has `data = \"move\"`, `herdc deploy` takes them along");
     }
   }
 
@@ -392,6 +410,13 @@ void drop_declared_moves(const LedgerChange& change, Conflicts& conflicts) {
 
 void drop_option_hint(diagnostics::Diagnostic& diagnostic) {
   std::erase_if(diagnostic.hints, [](const auto& hint) { return hint.starts_with(option_hint); });
+}
+
+void check_local_backups(const LedgerChange& change, const Strings& changeable_volumes,
+                         DiagnosticSink& sink) {
+  auto conflicts = ledger::left_backups(change.before, change.after, changeable_volumes);
+  drop_declared_moves(change, conflicts);
+  DataReport(change, conflicts, sink).report_backups();
 }
 
 void report_data_conflicts(const LedgerChange& change, const Conflicts& conflicts, DiagnosticSink& sink) {

@@ -9,6 +9,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/ledger/database_entries.h"
 #include "compiler/model/ledger/ledger.h"
+#include "compiler/model/ledger/local_backups.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/engines/storage.h"
 #include "compiler/model/topology/ensemble.h"
@@ -52,6 +53,7 @@ class LedgerBuilder {
         add(std::move(entry));
       }
     }
+    mark_local_backups(model_, ledger_);
     return std::move(ledger_);
   }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tools/deploy/planner/data/data_moves.h"
+#include "tools/deploy/planner/data/local_backups.h"
 #include "tools/plan/conflicts.h"
 #include "tools/plan/suppressions.h"
 
@@ -214,6 +215,8 @@ void guard_ledger(const Names& deployed, const Target* target, Draft& draft) {
   });
   refuse_departures(conflicts, before, draft);
   guard_blank_hosts(before, draft);
+  // The first advice for a conflict is a move, which would take the backups along.
+  if (conflicts.empty()) guard_local_backups(deployed, draft);
   for (const auto& sentence : ledger::describe_former_destinations(before, after)) {
     draft.plan.notes.push_back(sentence);
   }

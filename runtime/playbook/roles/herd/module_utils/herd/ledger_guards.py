@@ -3,6 +3,7 @@ from collections.abc import Iterator
 
 from .cluster import Refusal
 from .ledger import Comparison, Conflict, Entry, Ledger
+from .local_backups import guard_local_backups
 from .record import JsonRecord, LaterVersion
 from .record_store import RecordStore
 from .reports import printable
@@ -21,8 +22,10 @@ def check_ledger(run: Run) -> list[str]:
              for host, names in store.secrets.items() if names and host not in run.cluster.machines]
     run.notes += sorted(notes)
     guards = Guards(run, store)
-    return sorted({*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
-                   *guards.guard_reported_data()})
+    refusals = sorted({*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
+                       *guards.guard_reported_data()})
+    # The first advice for a conflict is a move, which would take the backups along.
+    return refusals or sorted(guard_local_backups(run, guards.starting, guards.new_previous))
 
 
 def check_unreadable(run: Run, store: RecordStore) -> list[str]:
