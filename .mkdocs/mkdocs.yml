@@ -89,6 +89,7 @@ nav:
           - how-to/ci.md
           - how-to/app-repositories.md
           - how-to/ansible.md
+          - how-to/ansible-operations.md
           - how-to/split.md
           - how-to/merge.md
           - how-to/updates.md

@@ -91,6 +91,7 @@ declare -gA operations=(
   ['send_volume']='shared send_volume'
   ['receive_volume']='shared receive_volume'
   ['freeze_volumes']='exclusive freeze_volumes'
+  ['set_aside']='exclusive set_aside'
   ['require_restored']='exclusive require_restored'
   ['seal_volumes']='exclusive seal_volumes'
   ['leave_volumes']='exclusive leave_volumes'

@@ -65,6 +65,16 @@ add_users() {
   done
 }
 
+# set_aside STORAGE: empties a volume for restore.yml of the playbook, and reports where its files are now.
+set_aside() {
+  require_inventory
+  require_no_writer "$1"
+  has_files "$1" || return 0
+  set_files_aside "$1"
+  report_list notes "keeps the files that were in $1 before its restore in $REPLY"
+  print_report volume "$1"
+}
+
 # require_restored STORAGE: reports the files and bytes of a volume whose restore job has succeeded. Exits without any.
 require_restored() {
   describe_restored "$1" || die "$could_not_run" "the restore has written no data to $1"

@@ -1,6 +1,6 @@
 # Each folder of the runtime keeps a test in the default tier.
-set(slowest ancestry contents deploy_proxy disk_guards facts rollback_faults service_gate service_inputs
-  service_lifecycle service_promotion volume_uses)
+set(slowest ancestry contents deploy_proxy deploy_restore disk_guards facts rollback_faults service_gate
+  service_inputs service_lifecycle service_promotion volume_uses)
 
 # Each test logs the functions that it enters, so runtime/coverage does not have to run them all again.
 set(coverage Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)

@@ -89,6 +89,12 @@ class Host:
         log = [line for line in answer.log.split("\n") if line.strip()] or [f"exit status {answer.status}"]
         return checks or [line if line.startswith(self.name) else f"{self.name}: {line}" for line in select_cause(log)]
 
+    def require_unlocked(self, answer):
+        if answer.status == LOCKED:
+            lock = answer.summary
+            raise Failure(f"{self.name} is locked by {lock['user']}@{lock['machine']} since {lock['since']}. If that "
+                          f"deployment has ended, pass `-e herd_break_lock={lock['token']}`.")
+
     def write(self, name, contents_in_base64):
         (self.directory / name).write_bytes(base64.b64decode(contents_in_base64))
 
@@ -126,10 +132,7 @@ def check(host, archive, secrets=""):
     owner = "" if plan["is_dry_run"] else wanted["owner"]
     probe = host.call("probe", *plan["take_over"], owner, wanted["break_lock"], host.release, *wanted["entries"],
                       accepted=(0, LOCKED))
-    if probe.status == LOCKED:
-        lock = probe.summary
-        raise Failure(f"{host.name} is locked by {lock['user']}@{lock['machine']} since {lock['since']}. If that "
-                      f"deployment has ended, pass `-e herd_break_lock={lock['token']}`.")
+    host.require_unlocked(probe)
     result = {"reports": probe.reports}
     if wanted["keeps_record"]:
         result.update(read_record(host))
