@@ -6,6 +6,7 @@
 
 #include "compiler/formats/dockerfile/arguments.h"
 #include "compiler/formats/dockerfile/commands.h"
+#include "compiler/formats/dockerfile/downloaded_roots.h"
 #include "compiler/formats/dockerfile/scripts.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/images/quoting.h"
@@ -60,6 +61,14 @@ class InstructionChecker {
       report_unverified_urls();
     }
     if (build_.target && build_.stages[*build_.target].starts_empty) check_scratch();
+    for (const auto& root : dockerfile::downloaded_roots(build_)) {
+      auto& diagnostic = sink_.report(catalog::downloaded_root, span(root.download))
+                             .with_note(span(root.copy), "copied to the root here");
+      with_image(diagnostic, image_)
+          .with_hint("start from a base image, and create the files in build steps")
+          .with_hint(
+              "or save the archive to a file, and verify it: `echo 'DIGEST  FILE' | sha256sum --check`");
+    }
   }
 
  private:

@@ -110,6 +110,33 @@ std::vector<Word> written_operands(const Instruction& instruction) {
   return {};
 }
 
+std::string destination_of(const Instruction& copy, const Variables& variables) {
+  const auto listed = json_arguments(copy);
+  if (listed ? listed->empty() : copy.words.empty()) return "";
+  const auto& written = listed ? listed->back() : copy.words.back().text;
+  const auto expanded = expand(written, lookup_in(variables), copy.escape, Unset::kept);
+  return expanded ? *expanded : written;
+}
+
+/// Returns those of `variables` whose name follows a `$` in the command or the here-documents of `run`.
+Variables mentioned_variables(const Instruction& run, const Variables& variables) {
+  auto text = run.arguments.text;
+  for (const auto& heredoc : run.heredocs) text += "\n" + heredoc.body.text;
+  Variables mentioned;
+  for (auto at = text.find('$'); at != std::string::npos; at = text.find('$', at + 1)) {
+    std::string name;
+    for (auto end = at + (text[at + 1] == '{' ? 2 : 1);
+         is_letter(text[end]) || is_digit(text[end]) || text[end] == '_'; ++end) {
+      name += text[end];
+    }
+    // A long value is no path, and a copy of it for each step would add up.
+    constexpr std::size_t longest = 1024;
+    const auto found = variables.find(name);
+    if (found != variables.end() && found->second.size() <= longest) mentioned.insert(*found);
+  }
+  return mentioned;
+}
+
 class StageResolver {
  public:
   StageResolver(const File& file, const BuildOptions& options)
@@ -181,6 +208,10 @@ class StageResolver {
       if (auto text = expand(operand.text, lookup_in(variables), instruction.escape, Unset::kept)) {
         operand.text = std::move(*text);
       }
+    }
+    if (instruction.keyword == "RUN") step.variables = mentioned_variables(instruction, variables);
+    if (instruction.keyword == "COPY" || instruction.keyword == "ADD") {
+      step.destination = destination_of(instruction, variables);
     }
     for (const auto& flag : instruction.flags) check_mount_variables(flag, instruction.escape);
     for (const auto& source : instruction.sources) {

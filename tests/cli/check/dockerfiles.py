@@ -118,6 +118,46 @@ class Dockerfiles(Case):
                 ("", "FROM scratch AS sources\nCOPY . /\nFROM debian\nRUN --mount=from=sources,target=/src make\n")]:
             self.assert_reports(expected, dockerfile, {"server": "x"})
 
+    def test_an_unverified_download_cannot_be_the_root(self):
+        def dockerfile(fetch, rest="FROM scratch\nCOPY --from=a /out /"):
+            return f"FROM debian AS a\n{fetch}\n{rest}\n".replace("URL", "https://example.com")
+
+        piped, saved = "RUN curl -fsSL URL/export.tar | tar -x -C /out", "RUN curl -o /tmp/e.tgz URL/e"
+        check = "echo 'DIGEST  /tmp/e.tgz' | sha256sum -c"
+        for arguments in [
+                (piped,),
+                ("RUN wget -qO- URL/e | gunzip | tar xf - --directory=\"/out\"",),
+                ("WORKDIR /out\nRUN curl URL/e | tar xz", "FROM scratch\nCOPY --from=0 /out/ ."),
+                ("RUN curl URL/e | (cd /out && tar -x)",),
+                ("ARG DIR=/out\nRUN <<EOF\nd=\"$DIR\"\nwget URL/e.zip\nunzip -q e.zip -d ${d}\nEOF",),
+                (saved + "\nRUN gunzip /tmp/e.tgz && tar -xC /x </tmp/e.tar && chown -R 0 /x && mv /x /out",),
+                (saved, "FROM debian AS b\nRUN --mount=from=a,target=/a tar xf /a/tmp/e.tgz -C /out\n"
+                        "FROM scratch\nCOPY --from=b /out /"),
+                (f"{saved} && {check}\n{piped}",),
+                (f"{piped}\n{saved} && {check}",),
+                (piped, "FROM scratch\nCOPY --from=a /out/rootfs /"),
+                (piped, "FROM scratch AS b\nCOPY --from=a /out /\nFROM scratch\nCOPY --from=b / /"),
+                (piped, "FROM scratch AS b\nCOPY --from=a /out /\nFROM b\nRUN make\nRUN make install"),
+                (piped, "FROM scratch AS b\nCOPY --from=a /out /\nRUN make\nFROM debian\nCOPY --from=b /x /x")]:
+            self.assert_reports("error 6054", dockerfile(*arguments))
+        self.assert_reports("", dockerfile(piped), fields='allow HERD6054 because "the vendor has no checksum"')
+        for arguments in [
+                (f"{saved} && {check} && tar xf /tmp/e.tgz -C /out",),
+                (f"{saved} && tar xf /tmp/e.tgz -C /out\nRUN wget URL/SHA256SUMS && sha256sum -c SHA256SUMS",),
+                (f"RUN curl URL/e | tee /tmp/e.tgz | tar xz -C /out && {check}",),
+                ("ADD --checksum=sha256:00 URL/e.tar /\nRUN tar xf /e.tar -C /out",),
+                ("RUN curl URL/src.tgz | tar xz -C /src && make -C /src install DESTDIR=/out",),
+                ("RUN curl -o /out/server URL/server",),
+                ("RUN debootstrap stable /out\n" + piped,),
+                (piped + " && make -C /out", "FROM scratch\nCOPY --from=a /out/dist/ /"),
+                (piped, "FROM scratch\nCOPY --from=a /out/bin/server /"),
+                (piped, "FROM scratch\nCOPY --from=a /out /srv/www"),
+                (piped, "FROM debian\nCOPY --from=a /out /"),
+                (piped, "FROM scratch\nCOPY --from=debian / /\nCOPY --from=a /out /"),
+                (piped, "FROM scratch AS b\nCOPY --from=a /out /\nFROM debian\nCOPY --from=b / /"),
+                ("RUN curl URL/overlay.tgz | tar xz -C /", "FROM scratch\nCOPY --from=a / /")]:
+            self.assert_reports("", dockerfile(*arguments))
+
     def test_frontend_cannot_be_selected_by_a_build_argument(self):
         self.assert_reports("error 6022", "FROM debian\n",
                             fields='build_args { BUILDKIT_SYNTAX = "docker/dockerfile:1" }')
