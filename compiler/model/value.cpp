@@ -21,7 +21,7 @@ struct SameData {
   bool operator()(const T& left) const {
     return left == std::get<T>(right);
   }
-  bool operator()(Decimal left) const { return left.to_text() == std::get<Decimal>(right).to_text(); }
+  bool operator()(Decimal left) const { return left.as_written() == std::get<Decimal>(right).as_written(); }
   bool operator()(const Value::Shared<List>& left) const {
     const auto& other = *std::get<Value::Shared<List>>(right);
     return std::equal(left->begin(), left->end(), other.begin(), other.end(), same);
@@ -47,7 +47,7 @@ struct SameData {
 struct ScalarText {
   std::optional<std::string> operator()(bool value) const { return value ? "true" : "false"; }
   std::optional<std::string> operator()(std::int64_t value) const { return std::to_string(value); }
-  std::optional<std::string> operator()(Decimal value) const { return value.to_text(); }
+  std::optional<std::string> operator()(Decimal value) const { return value.as_written(); }
   std::optional<std::string> operator()(const std::string& value) const { return value; }
   template <class T>
   std::optional<std::string> operator()(const T&) const {

@@ -63,5 +63,24 @@ TEST_CASE("floor rounds negative numbers down") {
   CHECK(decimal("-2").is_integer());
 }
 
+TEST_CASE("a number with an exponent is exact and keeps its spelling") {
+  for (const auto& [text, plain] : {std::pair{"5e-1", "0.5"},
+                                    {"-1.25E+02", "-125"},
+                                    {"1000e-9", "0.000001"},
+                                    {"0e99", "0"},
+                                    {"1.50", "1.50"},
+                                    {"0.250000000", "0.25"}}) {
+    const auto number = Decimal::parse_scientific(text);
+    REQUIRE(number);
+    CHECK(number->to_text() == plain);
+    CHECK(number->as_written() == text);
+    CHECK(add(*number, Decimal{})->as_written() == number->without_trailing_zeros().to_text());
+  }
+  for (const auto* text : {"", "-", "e1", "1e", "1e+", "1e+-1", "1.e1", ".5e1", "1.2.3e1", "1e-7", "1e13",
+                           "1e99", "1e9223372036854775807", "0.1234567"}) {
+    CHECK_FALSE(Decimal::parse_scientific(text));
+  }
+}
+
 }  // namespace
 }  // namespace herdc

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/formats/dockerfile/image_name.h"
+#include "compiler/frontend/eval/data_values.h"
 #include "compiler/frontend/eval/merge.h"
 #include "compiler/frontend/resolve/components.h"
 #include "compiler/frontend/syntax/recovery/docker_ports.h"
@@ -108,6 +109,7 @@ Suggestion key_suggestion(const std::string& key, Scalar scalar, std::string_vie
 /// `record`; a plain number is left to the caller.
 bool parse_port(const Value& value, model::Record& record) {
   using namespace schema::field;
+  if (read_as(value, Scalar::port_number) || may_group_thousands(value)) return true;
   const auto* text = value.get<std::string>();
   if (text == nullptr) return value.get<std::int64_t>() != nullptr;
   const auto parts = split(*text, "/");
@@ -329,7 +331,12 @@ EvalResult Conversion::convert_record(const Value& value, const Type& type) {
   if (const auto* record = value.get<model::Record>(); record != nullptr && record->shape == shape) {
     return value;
   }
-  if (const auto* map = value.get<model::Map>()) return record_from_map(*map, shape);
+  if (const auto* map = value.get<model::Map>()) {
+    const auto row = match_columns(*map, ev_.files(), [&](const std::string& name) {
+      return schema::find_field(shape, name).has_value();
+    });
+    return record_from_map(row ? *row : *map, shape);
+  }
   const auto short_form = schema::info(shape).short_form;
   if (short_form.empty() && shape == schema::BlockType::step) return wrong_type(value, "a step");
   if (short_form.empty()) {
@@ -342,7 +349,8 @@ EvalResult Conversion::convert_record(const Value& value, const Type& type) {
     const auto lowercase = text == nullptr ? "" : to_lower(*text);
     const bool only_case =
         text != nullptr && lowercase != *text && parse_port(Value{lowercase, span_}, record);
-    report(catalog::wrong_type, span_, name_, "a port such as 2181 or \"53/udp\"", describe(value))
+    const auto here = ev_.files().is_data(value.span) ? value.span : span_;
+    report(catalog::wrong_type, here, name_, "a port such as 2181 or \"53/udp\"", describe(value))
         .with_hint(
             only_case
                 ? diagnostics::replacing(fmt::format("write `\"{}\"`", lowercase), *text, lowercase)

@@ -5,6 +5,7 @@
 
 #include "compiler/frontend/eval/access.h"
 #include "compiler/frontend/eval/conversion.h"
+#include "compiler/frontend/eval/data_values.h"
 #include "compiler/frontend/eval/fields.h"
 #include "compiler/frontend/eval/hosts.h"
 #include "compiler/frontend/eval/string_builder.h"
@@ -94,6 +95,12 @@ EvalResult Conversion::convert_scalar(const Value& value, Scalar scalar) {
   if (scalar == Scalar::env_value) return convert_env_value(value);
   if (scalar == Scalar::text && value.get<model::SecretString>() != nullptr) return convert_any_scalar(value);
   if (scalar == Scalar::text && value.lines != nullptr) return value;
+  if (const auto typed = read_as(value, scalar)) return convert_scalar(*typed, scalar);
+  if ((scalar == Scalar::number || takes_integer(scalar)) && may_group_thousands(value)) {
+    report_wrong_type(value, describe_scalar_type(scalar))
+        .with_hint("the separator may mark thousands or decimals; write 1500 or 1.5, not 1,500");
+    return std::nullopt;
+  }
   if (const auto* text = value.get<std::string>()) {  // A string from a data file is reported there.
     return ev_.files().is_data(value.span) ? for_element(name_, value.span).convert_string(*text, scalar)
                                            : convert_string(*text, scalar);

@@ -110,7 +110,7 @@ std::string describe(const Evaluator& ev, const Value& value) {
   if (value.is_none()) return "`none`";
   if (const auto* v = value.get<bool>()) return *v ? "`true`" : "`false`";
   if (const auto* v = value.get<std::int64_t>()) return fmt::format("the number {}", *v);
-  if (const auto* v = value.get<Decimal>()) return fmt::format("the number {}", v->to_text());
+  if (const auto* v = value.get<Decimal>()) return fmt::format("the number {}", v->as_written());
   if (const auto* v = value.get<std::string>()) {
     return fmt::format("the string \"{}\"", utf8::shortened(*v, 41));
   }

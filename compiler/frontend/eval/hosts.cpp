@@ -7,6 +7,7 @@
 
 #include "compiler/frontend/eval/access.h"
 #include "compiler/frontend/eval/conversion.h"
+#include "compiler/frontend/eval/data_values.h"
 #include "compiler/frontend/eval/describe.h"
 #include "compiler/frontend/eval/fields.h"
 #include "compiler/frontend/eval/instantiate.h"
@@ -114,14 +115,8 @@ class HostDefiner {
   bool add(const Value& value, const model::Host& attributes, Span outer) {
     const auto span = value.span.known() ? value.span : outer;
     if (const auto* list = value.get<model::List>()) {
-      return std::ranges::all_of(*list, [&](const Value& item) {
-        const auto* row = item.get<model::Map>();
-        if (row == nullptr || !row->contains("name")) return add(item, attributes, span);
-        const auto row_attributes = parse_attributes(item, span);
-        const auto& name = row->at("name");
-        return row_attributes &&
-               add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
-      });
+      return std::ranges::all_of(*list,
+                                 [&](const Value& item) { return add_element(item, attributes, span); });
     }
     if (const auto* map = value.get<model::Map>()) {
       return std::ranges::all_of(*map, [&](const auto& entry) {
@@ -172,6 +167,39 @@ class HostDefiner {
   }
 
  private:
+  static bool is_per_host(const schema::Field& field) {
+    return field.is(schema::varies) && field.type.form != schema::Type::Form::map;
+  }
+
+  /// Defines the hosts of one element of a list, which may be a row with a `name`.
+  bool add_element(Value item, const model::Host& attributes, Span span) {
+    if (item.get<model::Map>() == nullptr) return add(item, attributes, span);
+    auto matched = match_columns(*item.get<model::Map>(), ev_.files(), [&](const std::string& name) {
+      const auto id = schema::find_field(ev_.instance(machines_).kind(), name);
+      return name == "name" || name == "rack" || (id && is_per_host(schema::info(*id)));
+    });
+    if (matched) item = model::make_shared_value(std::move(*matched), item.span);
+    const auto& row = *item.get<model::Map>();
+    if (!row.contains("name")) return check_columns(row) && add(item, attributes, span);
+    const auto row_attributes = parse_attributes(item, span);
+    const auto& name = row.at("name");
+    return row_attributes &&
+           add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
+  }
+
+  /// Returns false after reporting that `row`, which has no `name`, comes from a CSV file.
+  bool check_columns(const model::Map& row) {
+    const auto columns = model::in_written_order(row);
+    if (columns.empty() || !is_column(columns.front()->second, ev_.files())) return true;
+    const auto first = columns.front()->second.key;
+    ev_.report(frame_, catalog::bad_data_file, first, ev_.sources()[first.file].path, "a list of hosts",
+               "the first line needs one column `name`")
+        .with_hint("if this line is a title, remove it")
+        .with_hint(
+            "otherwise rename a column, or map the rows: `[for row in csv(…): { name = row.hostname }]`");
+    return false;
+  }
+
   bool add_host(const std::string& name, model::Host host, Span span) {
     if (const auto existing = ev_.hosts().find(name)) {
       report_duplicate(ev_.hosts()[*existing], span);
@@ -236,9 +264,6 @@ class HostDefiner {
   /// its name looks like a misspelling.
   EvalResult convert_attribute(const std::string& key, const Value& item) {
     const auto kind = ev_.instance(machines_).kind();
-    const auto is_per_host = [](const schema::Field& field) {
-      return field.is(schema::varies) && field.type.form != schema::Type::Form::map;
-    };
     Conversion conversion(ev_, key, item.span, frame_);
     if (const auto id = schema::find_field(kind, key)) {
       if (!is_per_host(schema::info(*id))) {

@@ -31,7 +31,8 @@ std::string package_root(const Module* module) {
 /// A converter from parsed data to values, which reports numbers that cannot be represented.
 class DataConverter {
  public:
-  DataConverter(FileId file, DiagnosticSink& sink) : file_(file), sink_(sink) {}
+  DataConverter(FileId file, DataFormat format, DiagnosticSink& sink)
+      : file_(file), format_(format), sink_(sink) {}
 
   Value convert(const data::Node& node) {
     return std::visit([&](const auto& data) { return make(data, span_of(node.range)); }, node.data);
@@ -50,12 +51,14 @@ class DataConverter {
     if (whole) {
       if (const auto integer = parse_integer(number.digits)) return {*integer, span};
     }
-    if (const auto decimal = Decimal::parse(number.digits); decimal && !whole) return {*decimal, span};
+    if (const auto decimal = Decimal::parse_scientific(number.digits); decimal && !whole) {
+      return {*decimal, span};
+    }
     failed_ = true;
     sink_.report(catalog::data_number, span, number.digits)
         .with_hint(
-            "integers have 64 bits, other numbers have at most six decimal places, and exponents are not "
-            "supported");
+            "integers have 64 bits, and other numbers have at most 12 digits before the point and six after "
+            "it");
     return {{}, span};
   }
 
@@ -70,6 +73,7 @@ class DataConverter {
     for (const auto& entry : map) {
       auto value = convert(entry.value);
       value.key = span_of(entry.key_range);
+      value.is_csv_cell = format_ == DataFormat::csv;
       value.position = static_cast<std::uint32_t>(entries.size());
       entries.emplace(entry.key, std::move(value));
     }
@@ -77,6 +81,7 @@ class DataConverter {
   }
 
   FileId file_;
+  DataFormat format_;
   DiagnosticSink& sink_;
   bool failed_ = false;
 };
@@ -238,7 +243,7 @@ EvalResult InputFiles::parse_data(const model::InputFile& file, DataFormat forma
   for (const auto& error : document.errors) report_parse_error(error, file.source, file.path, format, sink_);
   if (!document.errors.empty()) return std::nullopt;
   if (!budget_.spend_bytes(data_size(document.root), {file.source, 0, 0})) return std::nullopt;
-  DataConverter converter(file.source, sink_);
+  DataConverter converter(file.source, format, sink_);
   auto value = converter.convert(document.root);
   return converter.failed() ? std::nullopt : EvalResult(std::move(value));
 }

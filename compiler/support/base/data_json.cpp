@@ -13,7 +13,9 @@ namespace {
 
 class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
  public:
-  JsonBuilder(std::string_view text, Document& document) : text_(text), document_(document) {}
+  JsonBuilder(std::string_view text, Document& document) : text_(text), document_(document) {
+    if (text.starts_with("\xEF\xBB\xBF")) cursor_ = 3;  // nlohmann/json skips a byte order mark.
+  }
 
   bool null() override { return add({{}, word()}); }
   bool boolean(bool value) override { return add({value, word()}); }

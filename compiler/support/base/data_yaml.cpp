@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <istream>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <streambuf>
@@ -39,6 +40,15 @@ bool is_decimal(std::string_view text) {
   if (dot == std::string_view::npos || dot + 1 == text.size()) return false;
   return is_integer(text.substr(0, dot)) &&
          std::all_of(text.begin() + static_cast<std::ptrdiff_t>(dot) + 1, text.end(), is_digit);
+}
+
+/// Returns whether `text` has the only form of an exponent that YAML 1.1 and 1.2 share, as in `5.0e-1`.
+bool is_scientific(std::string_view text) {
+  const auto mark = text.find_first_of("eE");
+  if (mark == std::string_view::npos || !is_decimal(text.substr(0, mark))) return false;
+  const auto power = text.substr(mark + 1);
+  return power.size() > 1 && (power[0] == '+' || power[0] == '-') &&
+         std::ranges::all_of(power.substr(1), is_digit);
 }
 
 bool starts_like_number(std::string_view text) {
@@ -76,13 +86,23 @@ std::uint32_t quoted_end(std::string_view text, std::size_t begin) {
   return static_cast<std::uint32_t>(std::min(at + 1, text.size()));
 }
 
+/// Returns the offset of `mark`. yaml-cpp does not count a byte order mark.
+std::size_t offset_of(const YAML::Mark& mark, std::string_view text) {
+  const std::size_t start = text.starts_with("\xEF\xBB\xBF") ? 3 : 0;
+  return std::min(start + static_cast<std::size_t>(std::max(mark.pos, 0)), text.size());
+}
+
+/// Returns the cost of a copy of `node`: one for each value, and one for each KiB of a string or a key.
 std::size_t count(const Node& node) {
+  constexpr std::size_t kib = 1024;
   std::size_t total = 1;
+  if (const auto* text = std::get_if<std::string>(&node.data)) total += text->size() / kib;
+  if (const auto* number = std::get_if<Node::Number>(&node.data)) total += number->digits.size() / kib;
   if (const auto* list = std::get_if<Node::List>(&node.data)) {
     for (const auto& item : *list) total += count(item);
   }
   if (const auto* map = std::get_if<Node::Map>(&node.data)) {
-    for (const auto& entry : *map) total += count(entry.value);
+    for (const auto& entry : *map) total += count(entry.value) + entry.key.size() / kib;
   }
   return total;
 }
@@ -92,14 +112,12 @@ class YamlBuilder : public YAML::EventHandler {
   explicit YamlBuilder(std::string_view text, Document& document) : text_(text), document_(document) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
-    if (documents_++ > 0) {
-      stop(at(mark), "the file contains more than one document",
-           "move each document to its own file and remove the `---` separators");
-    }
+    if (documents_++ > 0) later_document_ = at(mark);
   }
   void OnDocumentEnd() override {}
 
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    if (later_document_) return;
     auto range = scalar_range(mark, "");
     const auto word = text_.substr(range.begin, 4);
     if (word.starts_with('~')) range.end = range.begin + 1;
@@ -113,14 +131,16 @@ class YamlBuilder : public YAML::EventHandler {
       stop(at(mark), "an alias refers to the node that contains it", "replace the alias with its value");
     }
     copy(known->second, mark);
-    auto node = known->second;
-    add(std::move(node));
+    last_end_ =
+        static_cast<std::uint32_t>(std::min(text_.find_first_of(" \t\r\n,]}", at(mark).begin), text_.size()));
+    add(known->second);
   }
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
     const auto range = scalar_range(mark, value);
     check_tag(tag, mark);
+    check_document();
     finish({tag == "?" ? plain(value, range) : value, range}, anchor);
   }
 
@@ -141,6 +161,8 @@ class YamlBuilder : public YAML::EventHandler {
     YAML::anchor_t anchor;
     std::optional<Node> key = {};
     std::map<std::string, Range, std::less<>> keys = {};
+    bool has_merge_key = false;
+    Node::Map merged = {};  ///< The entries that `<<` names. Keys may repeat.
   };
 
   [[noreturn]] void stop(Range range, std::string what, std::string hint) {
@@ -149,8 +171,7 @@ class YamlBuilder : public YAML::EventHandler {
   }
 
   Range at(const YAML::Mark& mark) const {
-    const auto begin =
-        static_cast<std::uint32_t>(std::min(static_cast<std::size_t>(std::max(mark.pos, 0)), text_.size()));
+    const auto begin = static_cast<std::uint32_t>(offset_of(mark, text_));
     return {begin, std::min(begin + 1, static_cast<std::uint32_t>(text_.size()))};
   }
 
@@ -174,17 +195,27 @@ class YamlBuilder : public YAML::EventHandler {
     return {from, static_cast<std::uint32_t>(std::min(text_.find_first_of("\r\n", begin), text_.size()))};
   }
 
+  /// Refuses content in a later document. A `---` at the end of the file only starts an empty one.
+  void check_document() {
+    if (!later_document_) return;
+    stop(*later_document_, "the file contains more than one document",
+         "move each document to its own file and remove the `---` separators");
+  }
+
   void check_tag(const std::string& tag, const YAML::Mark& mark) {
     if (tag != "?" && tag != "!" && !tag.empty()) {
-      stop(at(mark), "tags such as `!!int` are not supported",
-           "remove the tag, and quote the value if it is a string");
+      // Parsing goes on, because the importers read Compose files with `!reset`.
+      document_.errors.push_back({ParseError::Kind::malformed, at(mark),
+                                  "tags such as `!!int` are not supported",
+                                  "remove the tag, and quote the value if it is a string"});
     }
   }
 
   std::variant<std::monostate, bool, Node::Number, std::string, Node::List, Node::Map> plain(
       const std::string& value, Range range) {
-    if (value == "true" || value == "false") return value == "true";
-    if (is_integer(value) || is_decimal(value)) return Node::Number{value};
+    if (value == "true" || value == "True" || value == "TRUE") return true;
+    if (value == "false" || value == "False" || value == "FALSE") return false;
+    if (is_integer(value) || is_decimal(value) || is_scientific(value)) return Node::Number{value};
     if (is_ambiguous_word(value) || is_ambiguous_number(value)) {
       document_.errors.push_back(
           {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, likely_meaning(value)});
@@ -206,6 +237,7 @@ class YamlBuilder : public YAML::EventHandler {
 
   void open(Node node, const std::string& tag, YAML::anchor_t anchor, const YAML::Mark& mark) {
     check_tag(tag, mark);
+    check_document();
     if (open_.size() == max_depth) stop(node.range, fmt::format("nesting exceeds {} levels", max_depth), "");
     open_.push_back({std::move(node), anchor});
   }
@@ -214,7 +246,23 @@ class YamlBuilder : public YAML::EventHandler {
     auto done = std::move(open_.back());
     open_.pop_back();
     done.node.range.end = std::max(last_end_, done.node.range.end);
+    if (!done.merged.empty()) merge(std::move(done.merged), std::get<Node::Map>(done.node.data));
     finish(std::move(done.node), done.anchor);
+  }
+
+  /// Puts the entries of `<<` below those of `map`. As in the function `merge`, an entry that replaces
+  /// another takes its position. Source: yaml.org/type/merge.html.
+  static void merge(Node::Map merged, Node::Map& map) {
+    Node::Map result;
+    std::map<std::string, std::size_t, std::less<>> positions;
+    for (auto& entry : merged) {
+      if (positions.emplace(entry.key, result.size()).second) result.push_back(std::move(entry));
+    }
+    for (auto& entry : map) {
+      const auto known = positions.find(entry.key);
+      (known == positions.end() ? result.emplace_back() : result[known->second]) = std::move(entry);
+    }
+    map = std::move(result);
   }
 
   void finish(Node node, YAML::anchor_t anchor) {
@@ -259,6 +307,7 @@ class YamlBuilder : public YAML::EventHandler {
 
   void add_entry(Open& top, Node value) {
     const auto key_node = *std::exchange(top.key, std::nullopt);
+    if (is_merge_key(key_node)) return add_merged(top, key_node.range, std::move(value));
     auto key = key_text(key_node);
     const auto [first, fresh] = top.keys.emplace(key, key_node.range);
     if (!fresh) {
@@ -268,10 +317,37 @@ class YamlBuilder : public YAML::EventHandler {
     }
   }
 
+  /// Returns whether `key` is `<<` without quotes.
+  bool is_merge_key(const Node& key) const {
+    const auto* text = std::get_if<std::string>(&key.data);
+    return text != nullptr && *text == "<<" && text_.substr(key.range.begin, 2) == "<<";
+  }
+
+  /// Moves the entries out of `value`, so a merge costs no more than the aliases in it, which are counted.
+  void add_merged(Open& top, Range key, Node value) {
+    if (std::exchange(top.has_merge_key, true)) {
+      stop(key, "a map can have only one merge key (`<<`)", "list the maps: `<<: [*first, *second]`");
+    }
+    Node::List maps;
+    if (auto* list = std::get_if<Node::List>(&value.data)) {
+      maps = std::move(*list);
+    } else {
+      maps.push_back(std::move(value));
+    }
+    for (auto& item : maps) {
+      auto* map = std::get_if<Node::Map>(&item.data);
+      if (map == nullptr) {
+        stop(key, "the value of a merge key (`<<`) must be a map or a list of maps",
+             "write `<<: *NAME`, where `&NAME` marks a map");
+      }
+      std::ranges::move(*map, std::back_inserter(top.merged));
+    }
+  }
+
   std::string key_text(const Node& key) {
     if (const auto* number = std::get_if<Node::Number>(&key.data)) return number->digits;
-    if (const auto* truth = std::get_if<bool>(&key.data)) {
-      const std::string word = *truth ? "true" : "false";
+    if (std::holds_alternative<bool>(key.data)) {
+      const std::string word(text_.substr(key.range.begin, key.range.end - key.range.begin));
       document_.errors.push_back({ParseError::Kind::ambiguous,
                                   key.range,
                                   word,
@@ -282,10 +358,6 @@ class YamlBuilder : public YAML::EventHandler {
     }
     const auto* text = std::get_if<std::string>(&key.data);
     if (text == nullptr) stop(key.range, "a key must be a string", "quote the key");
-    if (*text == "<<" && text_.substr(key.range.begin, 2) == "<<") {
-      stop(key.range, "merge keys (`<<`) are not supported",
-           "merge the maps in the .herd file: `merge(defaults, app)`");
-    }
     return *text;
   }
 
@@ -295,11 +367,12 @@ class YamlBuilder : public YAML::EventHandler {
   std::map<YAML::anchor_t, Node> anchored_;
   std::size_t copies_ = 0;
   std::size_t documents_ = 0;
+  std::optional<Range> later_document_;  ///< Its start, once the first document has ended.
   std::uint32_t last_end_ = 0;
 };
 
 ParseError malformed(std::string_view text, const YAML::Exception& problem) {
-  const auto begin = std::min(static_cast<std::size_t>(std::max(problem.mark.pos, 0)), text.size());
+  const auto begin = offset_of(problem.mark, text);
   const auto line = begin == 0 ? 0 : text.rfind('\n', begin - 1) + 1;  // npos + 1 is 0
   const auto indentation = text.substr(line, text.find_first_not_of(" \t", line) - line);
   const auto from = static_cast<std::uint32_t>(begin);

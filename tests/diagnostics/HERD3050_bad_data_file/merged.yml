@@ -1,3 +1,3 @@
-base: &b { a: 1 }
+base: &b 1
 shop:
   <<: *b
