@@ -485,9 +485,11 @@ class Generator {
         continue;
       }
       const auto scheme = port.speaks().value_or(name);
-      urls.push_back({name, unit.ports.at(name),
-                      (scheme == "http" || scheme == "https" ? scheme + "://" : "") + "127.0.0.1:",
-                      port.protocol() == "udp" ? "/udp" : "", *port.protocol()});
+      for (const auto& protocol : split(*port.protocol(), ",")) {
+        urls.push_back({name, unit.ports.at(name),
+                        (scheme == "http" || scheme == "https" ? scheme + "://" : "") + "127.0.0.1:",
+                        protocol == "udp" ? "/udp" : "", protocol});
+      }
     }
     return urls;
   }

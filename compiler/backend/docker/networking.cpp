@@ -283,8 +283,12 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
       .with_fix(diagnostics::replacement_fix(port.span(), std::to_string(*port.listen())));
 }
 
-/// Reports the port fields that only Marathon reads.
+/// Reports the port settings that only schedulers implement.
 void check_app_only_fields(DiagnosticSink& sink, const std::string& name, PortView port) {
+  if (port.protocol() == "udp,tcp") {
+    sink.report(catalog::only_for_apps, port.protocol().span(), "both protocols in port", name)
+        .with_hint("declare a second port with the same number, and give each one protocol");
+  }
   if (port.service()) {
     sink.report(catalog::only_for_apps, port.service().span(), "the `service` number of port", name)
         .with_hint("use `host_port` to choose the port on the host")

@@ -67,7 +67,7 @@ constexpr auto well_known_ports =
 
 /// Checks that the route can forward its protocol to `port`.
 bool has_matching_protocol(const RouteBuilder& builder, model::PortView port) {
-  if (port.protocol() != "tcp") {
+  if (port.protocol() == "udp") {
     builder.sink.report(catalog::route_to_udp, port.span(), builder.route.label, port->key)
         .with_note(port.protocol().span(), "the protocol is set here");
     return false;

@@ -21,7 +21,7 @@ namespace field = schema::field;
 std::vector<model::PortView> service_ports_of(model::AppView app) {
   std::vector<model::PortView> ports;
   for (const auto& [name, port] : app.ports()) {
-    if (port.service() && port.protocol() == "tcp") ports.push_back(port);
+    if (port.service() && port.protocol() != "udp") ports.push_back(port);
   }
   return ports;
 }

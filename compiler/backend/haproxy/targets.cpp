@@ -104,7 +104,7 @@ PortView named_check_port(const RouteBuilder& builder, PortView port) {
   if (!port) return report("`servers` have no named ports");
   const auto owner = model::as<model::Workload>(builder.model[port->owner]);
   const auto found = owner.ports()[name];
-  if (!found || found.protocol() != "tcp") {
+  if (!found || found.protocol() == "udp") {
     return report(fmt::format("`{}` has no TCP port `{}`", owner->path, name));
   }
   if (is_private(found) && !is_private(port)) return report(fmt::format("port `{}` is not published", name));

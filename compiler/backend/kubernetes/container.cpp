@@ -145,7 +145,7 @@ void build_resources(Builder& builder) {
 void build_shutdown(Builder& builder) {
   const auto timeout = builder.workload.stop_timeout();
   const auto drained =
-      std::ranges::find_if(builder.ports, [](const Port& port) { return port.source.protocol() == "tcp"; });
+      std::ranges::find_if(builder.ports, [](const Port& port) { return port.source.protocol() != "udp"; });
   auto grace =
       timeout ? builder.seconds(timeout, 0) : Document::integer(default_grace_seconds, timeout.span());
   if (drained != builder.ports.end()) {

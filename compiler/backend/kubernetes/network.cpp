@@ -34,9 +34,20 @@ Document number_of(const Port& port) {
   return Document::integer(port.number, port.source.span());
 }
 
-Document port_entry(const Port& port) {
+/// One protocol of a port. Kubernetes has an entry for each, with a name of its own.
+struct Socket {
+  std::string protocol;  ///< "TCP" or "UDP"
+  std::string name;
+};
+
+std::vector<Socket> sockets_of(const Port& port) {
+  if (port.source.protocol() == "udp,tcp") return {{"TCP", port.name}, {"UDP", port.name + "-udp"}};
+  return {{to_upper(*port.source.protocol()), port.name}};
+}
+
+Document port_entry(const Port& port, const Socket& socket) {
   auto entry = Document::object(port.source.span());
-  entry.put("protocol", text(to_upper(*port.source.protocol()), port.source.protocol().span()));
+  entry.put("protocol", text(socket.protocol, port.source.protocol().span()));
   return entry;
 }
 
@@ -55,10 +66,13 @@ void check_host_network_port(const Builder& builder, model::PortView port) {
 void check_distinct(const Builder& builder) {
   std::set<std::string> seen;
   for (const auto& port : builder.ports) {
-    const auto& protocol = *port.source.protocol();
     const auto number = port.source.service().value_or(port.number);
-    if (!seen.insert(port.name).second || !seen.insert(fmt::format("{}/{}", port.number, protocol)).second ||
-        !seen.insert(fmt::format("service {}/{}", number, protocol)).second) {
+    const auto is_taken = [&](const Socket& socket) {
+      return !seen.insert(socket.name).second ||
+             !seen.insert(fmt::format("{}/{}", port.number, socket.protocol)).second ||
+             !seen.insert(fmt::format("service {}/{}", number, socket.protocol)).second;
+    };
+    if (std::ranges::any_of(sockets_of(port), is_taken)) {
       builder
           .reject(port.source.span(),
                   fmt::format("port `{}` has the name or the number of another port", port.source->key))
@@ -72,13 +86,13 @@ Document service_number(const Port& port) {
   return service ? Document::integer(*service, service.span()) : number_of(port);
 }
 
-Document service_port(const Port& port) {
+Document service_port(const Port& port, const Socket& socket) {
   const auto span = port.source.span();
-  auto entry = port_entry(port);
-  entry.put("name", text(port.name, span));
+  auto entry = port_entry(port, socket);
+  entry.put("name", text(socket.name, span));
   entry.put("port", service_number(port));
   // A name stays valid while old and new pods listen on different numbers.
-  entry.put("targetPort", is_container_port_name(port.name) ? text(port.name, span) : number_of(port));
+  entry.put("targetPort", is_container_port_name(socket.name) ? text(socket.name, span) : number_of(port));
   if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp") {
     // Source: "Application protocol" in the documentation of Kubernetes' Services.
     entry.put("appProtocol", text(speaks == "h2c" ? "kubernetes.io/h2c" : *speaks, speaks.span()));
@@ -102,7 +116,7 @@ void add_node_service(Builder& builder) {
   for (const auto& port : builder.ports) {
     const auto found = builder.model.node_ports.find({builder.id, port.source->key});
     if (found == builder.model.node_ports.end()) continue;
-    append(service, "spec.ports", service_port(port))
+    append(service, "spec.ports", service_port(port, sockets_of(port).front()))  // a route forwards only TCP
         .put("nodePort", Document::integer(found->second, builder.target.node_ports().span()));
   }
   if (service.find("spec.ports") != nullptr) builder.objects.push_back(std::move(service));
@@ -149,7 +163,7 @@ void add_ingress(Builder& builder) {
 const Port* find_tcp_port(const Builder& builder, model::Typed<std::string> name) {
   std::vector<std::string> names;
   for (const auto& port : builder.ports) {
-    if (port.source.protocol() != "tcp") continue;
+    if (port.source.protocol() == "udp") continue;
     if (!name || *name == port.source->key) return &port;
     names.push_back(port.source->key);
   }
@@ -174,10 +188,12 @@ void build_ports(Builder& builder) {
   check_distinct(builder);
   for (const auto& port : builder.ports) {
     const auto host_port = port.source.host_port();
-    auto& entry = append(builder.container, "ports", port_entry(port));
-    entry.put("containerPort", number_of(port));
-    if (is_container_port_name(port.name)) entry.put("name", text(port.name, port.source.span()));
-    if (host_port) entry.put("hostPort", Document::integer(*host_port, host_port.span()));
+    for (const auto& socket : sockets_of(port)) {
+      auto& entry = append(builder.container, "ports", port_entry(port, socket));
+      entry.put("containerPort", number_of(port));
+      if (is_container_port_name(socket.name)) entry.put("name", text(socket.name, port.source.span()));
+      if (host_port) entry.put("hostPort", Document::integer(*host_port, host_port.span()));
+    }
     if (network == "host") check_host_network_port(builder, port.source);
     if (host_port || network == "host") {
       builder.exclusive.push_back(host_port ? host_port.span() : network.span());
@@ -188,7 +204,9 @@ void build_ports(Builder& builder) {
 void add_services(Builder& builder) {
   if (!builder.ports.empty()) {
     auto service = new_service(builder, builder.app.ports().span());
-    for (const auto& port : builder.ports) append(service, "spec.ports", service_port(port));
+    for (const auto& port : builder.ports) {
+      for (const auto& socket : sockets_of(port)) append(service, "spec.ports", service_port(port, socket));
+    }
     merge_raw_fields(builder, service, builder.app.kubernetes().service());
     builder.objects.push_back(std::move(service));
   }

@@ -73,7 +73,7 @@ void add_health_probes(Builder& builder, model::AppHealthView health) {
 void build_probes(Builder& builder) {
   const auto health = builder.app.health();
   if (health) add_health_probes(builder, health);
-  const auto is_tcp = [](const Port& port) { return port.source.protocol() == "tcp"; };
+  const auto is_tcp = [](const Port& port) { return port.source.protocol() != "udp"; };
   if (const auto check = builder.app.readiness()) {
     auto probe =
         port_probe(builder, text(*check.protocol(), check.protocol().span()), check.port(), check.path());

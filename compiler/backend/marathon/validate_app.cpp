@@ -266,7 +266,7 @@ void check_distinct_host_ports(const AppBuilder& builder) {
     if (const auto [first, is_new] = seen.emplace(integer_of(*number), number->span); !is_new) {
       report_rejection(builder, number->span, fmt::format("host port {} is used twice", first->first))
           .with_note(first->second, "it is also used here")
-          .with_hint("for both TCP and UDP, declare it once in `marathon`, with `protocol = \"udp,tcp\"`");
+          .with_hint("for both TCP and UDP, declare it once, with `protocol = \"udp,tcp\"`");
     }
   }
 }
