@@ -31,6 +31,9 @@ void check_framework_authentication(const model::Model& model, DiagnosticSink& s
 /// Reports a setting with which a master, Marathon or Chronos no longer serves plain HTTP to the other hosts.
 void check_plain_ports(const model::Model& model, DiagnosticSink& sink);
 
+/// Reports agents that would register under the same host name or address.
+void check_agent_identities(const model::Model& model, DiagnosticSink& sink);
+
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 
@@ -39,6 +42,7 @@ inline constexpr std::array model_rules = {
     checks::Rule{"agent-support", check_agent_support},
     checks::Rule{"framework-authentication", check_framework_authentication},
     checks::Rule{"plain-ports", check_plain_ports},
+    checks::Rule{"agent-identities", check_agent_identities},
 };
 
 namespace honoured {
