@@ -112,6 +112,8 @@ class ServiceConverter {
   void add_ports();
 
   // compose_storage.cpp
+  void list_to_copy(const std::string& what, const std::string& destination);
+  void list_named_volume(const Input& volume, const std::string& docker_name);
   Name declare_named_volume(const std::string& key);
   Expression host_path_of(const std::string& path);
   Name declare_host_path(const std::string& path, const std::string& type);

@@ -25,10 +25,11 @@ bool is_sensitive_name(const std::string& name) {
 /// Returns whether the environment file `text` has a line that sets `name` to `value`.
 bool has_assignment(const std::string& text, const std::string& name, const std::string& value) {
   return std::ranges::any_of(split(text, "\n"), [&](const std::string& line) {
-    const auto start = line.find(name + "=");
-    if (start == std::string::npos) return false;
-    const auto written = line.substr(start + name.size() + 1);
-    const auto equals_value = [&](std::string_view part) { return trim(part, " \r\"'") == value; };
+    const auto start = line.find(name);
+    const auto sign = start == std::string::npos ? start : line.find_first_not_of(" \t", start + name.size());
+    if (sign == std::string::npos || (line[sign] != '=' && line[sign] != ':')) return false;
+    const auto written = line.substr(sign + 1);
+    const auto equals_value = [&](std::string_view part) { return trim(part, " \t\r\"'") == value; };
     return equals_value(written) || equals_value(written.substr(0, written.find(" #")));
   });
 }

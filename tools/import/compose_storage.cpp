@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "compiler/model/host_paths.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "tools/import/compose_converter.h"
@@ -42,6 +43,17 @@ void set_permissions(Block& secret, const LocalFile& file) {
   if ((file.mode & readable_by_group) != 0) secret.set("mode", "0440");
 }
 
+/// Returns whether every host has its own `path`, which a container only uses to see or to control that host.
+/// A directory of a program, such as /etc/letsencrypt or /root/shop, is data.
+bool belongs_to_host(const std::string& path) {
+  static const Regex own(
+      "/(etc|home|tmp|usr|var|var/lib|var/log)?|/(boot|dev|proc|run|sys)(/.*)?|.*\\.sock|"
+      "/etc/(group|hostname|hosts|machine-id|os-release|passwd|resolv.conf|ssl/certs.*)|"
+      "/usr/(bin|sbin|lib|share/zoneinfo)(/.*)?|/var/lib/(containerd|dbus)(/.*)?|"
+      "/var/lib/docker(/containers|/volumes)?|/var/log/journal");
+  return own.matches(model::canonical_host_path(path)) || model::is_time_zone_file(path);
+}
+
 List values_of(const Block& block) {
   List values;
   for (const auto& field : block.fields) values.push_back(field.value);
@@ -49,6 +61,25 @@ List values_of(const Block& block) {
 }
 
 }  // namespace
+
+/// Reports data that the other hosts lack. A deployment would start the service without it.
+void ServiceConverter::list_to_copy(const std::string& what, const std::string& destination) {
+  if (!context_.settings.has_other_hosts) return;
+  const auto advice = fmt::format("to {} on each host, with its owners and modes", destination);
+  draft_.remarks[{Remark::Kind::to_copy, advice}].insert(what);
+}
+
+void ServiceConverter::list_named_volume(const Input& volume, const std::string& docker_name) {
+  static const Regex shared_or_volatile("nfs4?|cifs|smb3?|ceph|glusterfs|tmpfs");
+  const auto options = volume["driver_opts"];
+  if (const auto driver = volume["driver"].text("local"); driver != "local") {
+    list_to_copy(docker_name, fmt::format("the Docker volume of that name, unless {} shares it,", driver));
+  } else if (options["o"].text().find("bind") != std::string::npos) {
+    list_to_copy(docker_name, "the `device` of that volume");
+  } else if (!shared_or_volatile.matches(options["type"].text())) {
+    list_to_copy(docker_name, "the Docker volume of that name");
+  }
+}
 
 /// Returns the name of the block. It keeps Docker's name of the volume, so that the service finds the data.
 Name ServiceConverter::declare_named_volume(const std::string& key) {
@@ -70,6 +101,7 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
   if (context_.volumes.contains(identity)) return context_.volumes.at(identity);
   auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
   block.set("external", entries);
+  list_named_volume(volume, docker_name);
   context_.volumes.emplace(identity, block.name);
   return block.name;
 }
@@ -79,7 +111,10 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
 Expression ServiceConverter::host_path_of(const std::string& path) {
   const bool is_relative =
       is_absolute_below(path, project_.directory) || project_.origins.paths_above.contains(path);
-  if (project_.directory.size() < 2 || !is_relative) return path;
+  if (project_.directory.size() < 2 || !is_relative) {
+    if (!belongs_to_host(path)) list_to_copy(path, "the same path");
+    return path;
+  }
   const auto directory = top_directory(project_);
   const auto name = project_.model["name"].text();
   const auto on_host =
@@ -97,8 +132,7 @@ Expression ServiceConverter::host_path_of(const std::string& path) {
   if (!context_.settings.has_other_hosts || context_.settings.inspect(path).type.empty()) {
     draft_.approximate(relative(path), fmt::format("it is in `{}` on each host", variable.text()));
   } else {
-    const auto advice = fmt::format("to {}{} on each host, with its owners and modes", on_host, rest);
-    draft_.remarks[{Remark::Kind::to_copy, advice}].insert(relative(path));
+    list_to_copy(relative(path), on_host + rest);
   }
   return Interpolation{{variable, rest}};
 }
@@ -168,6 +202,7 @@ void ServiceConverter::add_mount(const Input& mount) {
     draft_.approximate(
         mount.path(),
         "the anonymous volume has a name; to adopt its data, remove this mount from the source");
+    list_to_copy(mount.path(), "the Docker volume CLUSTER_" + volume->text());
   } else {
     volume = declare_named_volume(source);
   }

@@ -48,7 +48,9 @@ std::string with_tag(const std::string& image) {
 Expression scalar_of(const Input& value) {
   const auto text = value.text();
   if (value.is_string()) return text;
-  return text == "true" || text == "false" ? Expression(text == "true") : number_of(text);
+  if (text == "true" || text == "false") return text == "true";
+  if (const auto number = Number::parse(text)) return *number;
+  return text;
 }
 
 std::vector<std::string> strings_of(const Input& list) {
@@ -148,6 +150,11 @@ void Draft::lose(const std::string& path, std::string why) {
   remarks[{Remark::Kind::lost, std::move(why)}].insert(path);
 }
 
+void Draft::lose_entry(Field& field, const std::string& key, std::string why) {
+  std::erase_if(std::get<Map>(field.value.data), [&](const Entry& entry) { return entry.key == key; });
+  lose(fmt::format("{} ({})", field.source, key), std::move(why));
+}
+
 void Draft::lose_unread(const Input& input) {
   for (const auto& part : input.unread()) lose(part.path(), "herd has no equivalent");
 }
@@ -184,6 +191,7 @@ bool Draft::has_secret(std::string_view name, const std::string& text) const {
 }
 
 void Draft::drop_exposed_secrets() {
+  constexpr const char* why = "this field cannot contain a secret";
   const auto is_exposed = [&](const Field& field) {
     return !field.source.empty() && std::ranges::any_of(secrets, [&](const Secret& secret) {
       const auto& value = secret.variable.value;
@@ -195,9 +203,15 @@ void Draft::drop_exposed_secrets() {
     });
   };
   for (auto& block : blocks) {
+    for (auto& field : block.fields) {
+      if (!field.keeps_position || !is_exposed(field)) continue;
+      for (const auto& entry : Map(std::get<Map>(field.value.data))) {
+        if (is_exposed({.value = entry.value, .source = field.source})) lose_entry(field, entry.key, why);
+      }
+    }
     std::erase_if(block.fields, [&](const Field& field) {
       if (field.is("image") || !is_exposed(field)) return false;
-      lose(field.source, "this field cannot contain a secret");
+      lose(field.source, why);
       return true;
     });
   }

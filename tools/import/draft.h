@@ -17,14 +17,14 @@ namespace herdc::importer {
 
 /// Returns an image reference with a tag or a digest, which the language requires.
 std::string with_tag(const std::string& image);
-/// Reads a string, a number or a boolean, and keeps its type.
+/// Reads a string, a number or a boolean, and keeps its type and its spelling.
 Expression scalar_of(const Input& value);
 /// Reads each of the `items` of `list`.
 std::vector<std::string> strings_of(const Input& list);
 /// Returns the integer at the start of `text`, or 0.
 std::int64_t integer_of(std::string_view text);
 
-/// The smallest part of a block that can be dropped.
+/// A part of a block that can be dropped.
 struct Field {
   std::optional<Name> group = {};         ///< a list or a sub-block, such as `config.mounts`, that has it
   std::optional<std::string> key = {};    ///< absent for an item of a list
@@ -32,6 +32,11 @@ struct Field {
   Expression value;
   std::string source = {};   ///< the path in the input; if empty, dropping the field is not a loss
   std::string comment = {};  ///< follows a field that has its own line
+
+  /// The keys of a map value that can be dropped without the rest.
+  std::set<std::string> optional_entries = {};
+  /// Whether the later fields of its group are numbered after it. Its map is emptied instead of dropped.
+  bool keeps_position = false;
 
   /// Returns whether this is the field `name` of the block itself.
   bool is(const Name& name) const { return !group && key == name.text(); }
@@ -106,6 +111,8 @@ struct Draft {
   /// Each adds a remark about the value at `path` in the input.
   void approximate(const std::string& path, std::string how);
   void lose(const std::string& path, std::string why);
+  /// Removes one entry from the map in `field`, as a loss.
+  void lose_entry(Field& field, const std::string& key, std::string why);
   /// Reports each unread part of `input` as lost.
   void lose_unread(const Input& input);
 

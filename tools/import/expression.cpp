@@ -3,28 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "compiler/frontend/syntax/tokens.h"
 #include "compiler/frontend/syntax/units.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/decimal.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::importer {
-namespace {
-
-/// Writes a number such as "1e-05" without its exponent, which the language lacks. Returns "" on failure.
-std::string without_exponent(std::string_view digits) {
-  double number = 0;
-  if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc{}) return "";
-  char buffer[32];
-  const auto [end, error] = std::to_chars(buffer, std::end(buffer), number, std::chars_format::fixed);
-  return error == std::errc{} ? std::string(buffer, end) : "";
-}
-
-}  // namespace
 
 Name::Name(const char* literal) : text_(literal) {
   for (const auto& word : words()) HERDC_ASSERT(parse(word), "a literal name must consist of identifiers");
@@ -61,9 +49,9 @@ Number::Number(model::Duration duration)
     : text_(duration.milliseconds == 0 ? "0s" : model::to_text(duration)) {}
 
 std::optional<Number> Number::parse(std::string_view digits, std::string_view unit) {
-  static const Regex decimal(R"(-?(0|[1-9]\d*)(\.\d+)?)"), scientific(R"(-?\d+(\.\d+)?[eE][-+]?\d+)");
+  static const Regex decimal(R"(-?(0|[1-9]\d*)(\.\d+)?)");
   Number number;
-  number.text_ = scientific.matches(digits) ? without_exponent(digits) : digits;
+  number.text_ = digits;
   if (!decimal.matches(number.text_) || !(unit.empty() || syntax::is_unit(unit))) return std::nullopt;
   number.text_ += unit;
   return number;
@@ -118,8 +106,14 @@ bool Expression::has_text(const std::string& part) const {
          });
 }
 
+std::string plain_digits(const std::string& text) {
+  const auto number = Decimal::parse_scientific(text);
+  const bool is_plain = !number || text.find_first_of(".eE") == std::string::npos;
+  return is_plain ? text : Decimal::from_millionths(number->millionths()).to_text();
+}
+
 Expression number_of(const std::string& digits, std::string_view unit) {
-  if (const auto number = Number::parse(digits, unit)) return *number;
+  if (const auto number = Number::parse(plain_digits(digits), unit)) return *number;
   return digits;
 }
 

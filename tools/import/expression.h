@@ -40,7 +40,7 @@ class Number {
   Number(std::int64_t integer);
   Number(model::Bytes size);
   Number(model::Duration duration);
-  /// Returns std::nullopt unless `digits` is a number as in JSON, and `unit` is a unit of the language or "".
+  /// Returns std::nullopt unless `digits` is a decimal number, and `unit` is a unit of the language or "".
   static std::optional<Number> parse(std::string_view digits, std::string_view unit = "");
 
   const std::string& text() const { return text_; }
@@ -99,6 +99,10 @@ struct Entry {
   Expression value;
   bool operator==(const Entry&) const = default;
 };
+
+/// Returns a number without an exponent and without zeros after its last decimal place, so that "8081.0"
+/// becomes "8081". Returns any other text unchanged.
+std::string plain_digits(const std::string& text);
 
 /// Converts `digits` from the input to a number with `unit`. Anything else becomes a string, which the
 /// compiler rejects where it expects a number.

@@ -12,6 +12,7 @@
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/repository.h"
+#include "tools/import/list_inventory.h"
 #include "tools/import/local_files.h"
 #include "tools/lock/pin_images.h"
 #include "tools/lock/update_lock.h"
@@ -81,7 +82,7 @@ class ProjectImporter {
       return Failure{"`skopeo` is required to pin images; install it with `apt-get install skopeo`"};
     }
     draft_.add("cluster", "-");  // it must be the first block, and gets its name below
-    const auto read = request_.kind == "compose" ? read_compose() : read_documents();
+    const auto read = request_.kind == "compose" ? read_compose() : has_images() ? read_apps() : read_hosts();
     // The cluster is named last, so that it takes no name from another block. The temporary block only finds
     // a free name.
     const auto name = draft_.add("cluster", tools::directory_name(project_.root)).name;
@@ -99,11 +100,12 @@ class ProjectImporter {
     const auto projects = read_compose_files(request_.inputs, machines, environment_);
     if (!projects) return projects.failure();
     const bool is_local = has_this_machine(*hosts);
+    has_other_hosts_ = !is_local || request_.hosts.size() > 1;
     const ComposeSettings settings{
         .directory = (std::filesystem::absolute(project_.root) / "").lexically_normal(),
         .inspect = [&](const auto& path) { return inspect_file(path, project_, *projects, environment_); },
         .is_local = is_local,
-        .has_other_hosts = !is_local || request_.hosts.size() > 1,
+        .has_other_hosts = has_other_hosts_,
         .converts_routes = request_.converts_routes};
     add_compose_projects(draft_, *projects, settings);
     return success();
@@ -117,29 +119,28 @@ class ProjectImporter {
     });
   }
 
-  Status read_documents() {
-    const bool is_inventory = request_.kind == "inventory";
+  Status read_hosts() {
+    const auto names = join(request_.inputs, "`, `");
+    const auto inventory = parse_input(names, list_inventory(request_.inputs, environment_), "");
+    if (!inventory) return inventory.failure();
+    const auto added = add_inventory(draft_, *inventory, request_.variables);
+    return added ? added
+                 : Status(Failure{fmt::format("cannot read `{}`: {}", names, added.failure().message)});
+  }
+
+  Status read_apps() {
     std::vector<Input> documents;
     for (const auto& name : request_.inputs) {
-      // Without this setting, Ansible takes an invalid inventory for an empty one.
+      const bool is_url = name.find("://") != std::string::npos;
       const auto text =
-          is_inventory ? output_of({"env", "ANSIBLE_INVENTORY_UNPARSED_FAILED=true", "ansible-inventory",
-                                    "--inventory=" + name, "--list"},
-                                   environment_)
-          : name.find("://") == std::string::npos
-              ? output_of({"cat", "--", name}, environment_)
-              : output_of({"curl", "--fail", "--silent", "--show-error", "--location", "--url", name},
-                          environment_);
-      const auto document =
-          parse_input(name, text, is_inventory || name.find("://") != std::string::npos ? "" : name);
+          is_url ? output_of({"curl", "--fail", "--silent", "--show-error", "--location", "--url", name},
+                             environment_)
+                 : output_of({"cat", "--", name}, environment_);
+      const auto document = parse_input(name, text, is_url ? "" : name);
       if (!document) return document.failure();
       documents.push_back(*document);
-      if (const auto added = is_inventory ? add_inventory(draft_, *document, request_.variables) : success();
-          !added) {
-        return Failure{fmt::format("cannot read `{}`: {}", name, added.failure().message)};
-      }
     }
-    return is_inventory ? success() : add_marathon_apps(draft_, documents);
+    return add_marathon_apps(draft_, documents);
   }
 
   void set_files(const Rendering& source, const std::string& text) {
@@ -181,6 +182,15 @@ class ProjectImporter {
     return written;
   }
 
+  /// Compose keeps the data directory of an image in an anonymous volume, which no file mentions.
+  void list_unmounted_data(const DiagnosticSink& sink) {
+    for (const auto& diagnostic : sink.sorted()) {
+      if (diagnostic.code.number != catalog::lost_data.code.number) continue;
+      draft_.remarks[{Remark::Kind::to_copy, "mount one, and copy the data from the container"}].insert(
+          diagnostic.message);
+    }
+  }
+
   Result<Outcome> finish() {
     const auto source = render(draft_);
     set_files(source, tools::format_source(source.text));
@@ -193,6 +203,7 @@ class ProjectImporter {
     }
     overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
     if (const auto written = write_project(source); !written) return written.failure();
+    if (has_other_hosts_) list_unmounted_data(sink);
     Outcome outcome{std::move(draft_)};
     for (const auto& diagnostic : sink.sorted()) {
       (is_resolved_by_lock(diagnostic) ? outcome.needs_lock : outcome.has_errors) |=
@@ -205,6 +216,7 @@ class ProjectImporter {
   Environment& environment_;
   tools::Project project_{request_.root, request_.entry, nullptr};
   Draft draft_;
+  bool has_other_hosts_ = false;
   sema::Lock lock_;
   std::set<std::string> tried_;  ///< the images whose registries have been asked
   std::unique_ptr<OverlayFileSystem> overlay_;

@@ -4,29 +4,55 @@
 
 #include <algorithm>
 
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
 namespace herdc::importer {
 
 using data::Node;
 
+namespace {
+
+Failure failure_of(const data::ParseError& error, std::string_view text, std::ptrdiff_t first_line = 1) {
+  return Failure{
+      fmt::format("line {}: {}{}", first_line + std::ranges::count(text.substr(0, error.range.begin), '\n'),
+                  error.kind == data::ParseError::Kind::duplicate_key ? "duplicate key " : "", error.what)};
+}
+
+/// Splits YAML before each `---`. At the start of a line, it cannot be a part of a scalar.
+std::vector<std::string> yaml_documents(std::string_view text) {
+  static const Regex marker("---([ \t].*)?");
+  std::vector<std::string> documents(1);
+  for (const auto& line : split(replace_all(replace_all(text, "\r\n", "\n"), "\r", "\n"), "\n")) {
+    if (marker.matches(line)) documents.emplace_back();
+    documents.back() += line + "\n";
+  }
+  return documents;
+}
+
+}  // namespace
+
 Result<Input> Input::parse(std::string_view text, std::string name) {
   if (utf8::first_invalid(text)) return Failure{"it is not UTF-8"};
   auto parsed = data::parse_json(text);
-  if (!parsed.errors.empty()) {
-    const auto& error = parsed.errors.front();
-    return Failure{
-        fmt::format("line {}: {}{}", std::ranges::count(text.substr(0, error.range.begin), '\n') + 1,
-                    error.kind == data::ParseError::Kind::duplicate_key ? "duplicate key " : "", error.what)};
-  }
+  if (!parsed.errors.empty()) return failure_of(parsed.errors.front(), text);
   const auto document = std::make_shared<Document>(std::move(parsed.root));
   return Input(document, &document->root, "", std::move(name));
 }
 
-Input Input::parse_yaml(std::string_view text) {
-  if (utf8::first_invalid(text)) return {};
-  const auto document = std::make_shared<Document>(data::parse_yaml(text).root);
-  return Input(document, &document->root, "", "");
+Result<std::vector<Input>> Input::parse_yaml(std::string_view text) {
+  if (utf8::first_invalid(text)) return Failure{"it is not UTF-8"};
+  std::vector<Input> inputs;
+  std::ptrdiff_t line = 1;
+  for (const auto& part : yaml_documents(text)) {
+    auto parsed = data::parse_yaml(part);
+    const auto document = std::make_shared<Document>(std::move(parsed.root));
+    inputs.push_back(Input(document, &document->root, "", ""));
+    if (!inputs.back() && !parsed.errors.empty()) return failure_of(parsed.errors.back(), part, line);
+    line += std::ranges::count(part, '\n');
+  }
+  return inputs;
 }
 
 Input::operator bool() const {
@@ -43,6 +69,10 @@ bool Input::is_list() const {
 
 bool Input::is_string() const {
   return get<std::string>() != nullptr;
+}
+
+bool Input::is_number() const {
+  return get<Node::Number>() != nullptr;
 }
 
 Input Input::member(const Node* node, std::string key) const {

@@ -19,14 +19,16 @@ class Input {
   /// Parses `text`. `name` starts the path of each value, and may be empty.
   static Result<Input> parse(std::string_view text, std::string name);
 
-  /// Parses the first document of YAML `text`. Returns a missing value if it is invalid.
-  static Input parse_yaml(std::string_view text);
+  /// Parses each document of YAML `text`. Tags and ambiguous scalars are no errors, because the program that
+  /// owns the file has accepted them.
+  static Result<std::vector<Input>> parse_yaml(std::string_view text);
 
   /// Returns false for a missing value and for null.
   explicit operator bool() const;
   bool is_map() const;
   bool is_list() const;
   bool is_string() const;
+  bool is_number() const;
 
   Input operator[](std::string_view key) const;
   /// Returns the items of a list or the members of a map. A scalar is a list of one.

@@ -13,6 +13,7 @@
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/git_process.h"
 #include "compiler/support/platform/repository.h"
@@ -190,12 +191,24 @@ class ComposeReader {
   Status read_definition(const std::string& path) {
     const auto text = text_of(path);
     if (!text || !seen_.insert(path).second) return success();
-    const auto document = Input::parse_yaml(*text);
-    if (is_ignored(path, directory_, environment_)) {
-      add_strings(document, origins_.private_strings);
-      origins_.private_files.push_back(path);
+    const auto documents = Input::parse_yaml(*text);
+    const bool is_private = is_ignored(path, directory_, environment_);
+    if (!documents) {
+      // Without its strings or the files that it names, a secret could pass for a public value.
+      static const Regex reference("(?s).*(include|extends).*");
+      if (!is_private && !utf8::first_invalid(*text) && !reference.matches(*text)) return success();
+      return Failure{fmt::format("cannot read `{}`: {}", path, documents.failure().message)};
     }
-    const auto here = parent_path(path);
+    if (is_private) origins_.private_files.push_back(path);
+    for (const auto& document : *documents) {
+      if (is_private) add_strings(document, origins_.private_strings);
+      if (auto done = read_references(document, parent_path(path)); !done) return done;
+    }
+    return success();
+  }
+
+  /// Reads the files that a document in the directory `here` includes or extends.
+  Status read_references(const Input& document, const std::string& here) {
     Words others;
     for (const auto& service : document["services"].items()) {
       if (service["extends"]["file"]) others.push_back(path_of(here, service["extends"]["file"]));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/model/schema/foreign_fields.h"
+#include "compiler/model/validation/mesos_types.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -53,6 +54,7 @@ void find_apps(const Input& input, const std::string& base, std::vector<App>& ap
 /// Converts a value for the `marathon` block. The keys of a map with free names stay as they are.
 Expression raw_value(const Input& value) {
   static const Regex free_keys("labels|options|env|secrets");
+  if (value.is_number()) return number_of(value.text());
   if (!value.is_map() && !value.is_list()) return scalar_of(value);
   List items;
   Map entries;
@@ -60,17 +62,24 @@ Expression raw_value(const Input& value) {
     if (!item) continue;
     if (value.is_list()) {
       items.push_back(raw_value(item));
+    } else if (free_keys.matches(value.key())) {
+      entries.push_back({item.key(), item.is_number() ? scalar_of(item) : raw_value(item)});
     } else {
-      const auto key = free_keys.matches(value.key()) ? item.key() : schema::snake_case(item.key());
-      entries.push_back({key, raw_value(item)});
+      entries.push_back({schema::snake_case(item.key()), raw_value(item)});
     }
   }
   return value.is_list() ? Expression(items) : entries;
 }
 
+/// Reads a number, however the input spells it.
+std::string digits_of(const Input& value, std::string_view fallback = "") {
+  return plain_digits(value.text(fallback));
+}
+
 /// Converts a number of MiB, which may have a fraction, to a size.
-Expression mebibytes(const std::string& number) {
-  if (number.find('.') != std::string::npos) return number_of(number, "MiB");
+Expression mebibytes(const std::string& text) {
+  const auto number = plain_digits(text);
+  if (!std::ranges::all_of(number, is_digit)) return number_of(number, "MiB");
   return model::Bytes{std::min<std::int64_t>(integer_of(number), 1 << 30) << 20};
 }
 
@@ -203,6 +212,35 @@ class AppConverter {
     }
   }
 
+  /// Returns a valid name for the next of `ports`, which no other has.
+  std::string port_name(const Input& port, const Input& ports) {
+    auto name = port["name"].text();
+    if (sema::validate_port_name(name).empty() && std::ranges::count(port_names_, name) == 0) return name;
+    auto other = fmt::format("port{}", port_names_.size());
+    const auto has_it = [&](const Input& one) { return one["name"].peek() == other; };
+    while (std::ranges::any_of(ports.items(), has_it)) other += "x";
+    if (!name.empty()) draft_.lose(port["name"].path(), "it is invalid or taken; the port is named " + other);
+    return other;
+  }
+
+  Map port_entries(const Input& port, bool is_fixed) {
+    Map entries;
+    const auto add = [&](const char* field, const Input& number) {
+      if (digits_of(number, "0") != "0") entries.push_back({field, number_of(number.text())});
+    };
+    if (is_on_host_) add(is_fixed ? "host_port" : "service", port.is_map() ? port["port"] : port);
+    add("listen", port["containerPort"]);
+    add("host_port", port["hostPort"]);
+    if (!is_on_host_ && !is_bridged_ && digits_of(port["hostPort"]) == "0") {
+      draft_.lose(port["hostPort"].path(), "on a container network, a port on the host needs a fixed number");
+    }
+    add("service", port["servicePort"]);
+    const auto protocol = to_lower(replace_all(port["protocol"].text("tcp"), " ", ""));
+    if (protocol != "tcp") entries.push_back({"protocol", protocol == "tcp,udp" ? "udp,tcp" : protocol});
+    if (!port["labels"].items().empty()) entries.push_back({"labels", raw_value(port["labels"])});
+    return entries;
+  }
+
   /// The order is significant, because `$PORT0` and `portIndex` refer to it.
   void add_ports() {
     const auto mappings = container_["portMappings"] ? container_["portMappings"] : docker_["portMappings"];
@@ -217,24 +255,13 @@ class AppConverter {
       block_.put("ports", "default", Map{});
     }
     for (const auto& port : ports.items()) {
-      Map entries;
-      const auto add = [&](const char* field, const Input& number) {
-        if (integer_of(number.text()) > 0) entries.push_back({field, number_of(number.text())});
-      };
-      if (is_on_host_) add(is_fixed ? "host_port" : "service", port.is_map() ? port["port"] : port);
-      add("listen", port["containerPort"]);
-      add("host_port", port["hostPort"]);
-      if (!is_on_host_ && !is_bridged_ && port["hostPort"].text() == "0") {
-        draft_.lose(port["hostPort"].path(),
-                    "on a container network, a port on the host needs a fixed number");
-      }
-      add("service", port["servicePort"]);
-      if (const auto protocol = port["protocol"].text("tcp"); protocol != "tcp") {
-        entries.push_back({"protocol", protocol});
-      }
-      if (!port["labels"].items().empty()) entries.push_back({"labels", raw_value(port["labels"])});
-      port_names_.push_back(port["name"].text(fmt::format("port{}", port_names_.size())));
-      block_.put("ports", port_names_.back(), entries, port.path());
+      port_names_.push_back(port_name(port, ports));
+      block_.fields.push_back({.group = "ports",
+                               .key = port_names_.back(),
+                               .value = port_entries(port, is_fixed),
+                               .source = port.path(),
+                               .optional_entries = {"listen", "host_port", "service", "protocol", "labels"},
+                               .keeps_position = true});
     }
     if (!port_names_.empty()) {
       draft_.approximate(app_.path(),
@@ -305,7 +332,7 @@ class AppConverter {
   /// Adds `field = VALUE` unless the value is `usual`.
   static void add_entry(Map& entries, const char* field, const Input& value, std::string_view usual,
                         std::string_view unit = "") {
-    if (value.text(usual) == usual) return;
+    if (digits_of(value, usual) == usual) return;
     entries.push_back({field, unit.empty() ? raw_value(value) : number_of(value.text(), unit)});
   }
 
@@ -313,7 +340,7 @@ class AppConverter {
   void add_health_checks() {
     const auto checks = app_["healthChecks"];
     if (std::ranges::any_of(checks.items(), [](const Input& check) {
-          return check["port"] || check["delaySeconds"].text("15") != "15" ||
+          return check["port"] || digits_of(check["delaySeconds"], "15") != "15" ||
                  check["ipProtocol"].text("IPv4") != "IPv4" || check["ignoreHttp1xx"].is_true();
         })) {
       return block_.put("marathon", "health_checks", raw_value(checks), checks.path());
@@ -321,7 +348,7 @@ class AppConverter {
     for (const auto& check : checks.items()) {
       const auto protocol = check["protocol"].text("HTTP");
       Map entries{{"protocol", protocol}};
-      const auto index = static_cast<std::size_t>(integer_of(check["portIndex"].text()));
+      const auto index = static_cast<std::size_t>(integer_of(digits_of(check["portIndex"])));
       if (index > 0 && protocol != "COMMAND") {
         entries.push_back({"port", index < port_names_.size() ? port_names_[index] : ""});
       }
@@ -370,7 +397,7 @@ class AppConverter {
 
   /// Converts the fraction of the tasks that must stay healthy to the percentage of the others.
   void add_batch_size(const Input& capacity) {
-    const auto healthy = Decimal::parse(capacity.text("1"));
+    const auto healthy = Decimal::parse_scientific(capacity.text("1"));
     if (!healthy || healthy->millionths() < 0 || healthy->millionths() > Decimal::scale) {
       draft_.lose(capacity.path(), "it is not a number from 0 to 1 with at most six decimal places");
     } else if (healthy->millionths() < Decimal::scale) {

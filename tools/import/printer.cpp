@@ -5,18 +5,35 @@
 #include <algorithm>
 #include <numeric>
 
+#include "compiler/frontend/syntax/characters.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::importer {
 namespace {
 
 constexpr std::size_t longest_inline_group = 76;
 
+/// Escapes everything that could end the line or disguise it, and the invisible characters that a source file
+/// may not contain, such as the joiner in an emoji.
+std::string visible_text(std::string_view text) {
+  const auto shown = printable(text);
+  std::string result;
+  for (std::size_t at = 0; at < shown.size();) {
+    const auto [code_point, size] = utf8::decode(shown, at);
+    result += syntax::is_reported_character(code_point)
+                  ? fmt::format("\\u{{{:x}}}", static_cast<std::uint32_t>(code_point))
+                  : shown.substr(at, size);
+    at += size;
+  }
+  return result;
+}
+
 /// Escapes `text` for use inside a string literal.
 std::string escaped_text(std::string_view text) {
   const auto escaped = replace_all(replace_all(text, "\\", "\\\\"), "\"", "\\\"");
-  return printable(replace_all(replace_all(escaped, "\n", "\\n"), "\t", "\\t"));
+  return visible_text(replace_all(replace_all(escaped, "\n", "\\n"), "\t", "\\t"));
 }
 
 std::string string_literal(std::string_view text) {
@@ -29,9 +46,12 @@ std::string key_literal(const std::string& text) {
   return word.matches(text) && Name::parse(text) ? text : string_literal(text);
 }
 
-/// `printable` escapes everything that could end the line or disguise it.
 std::string comment_line(std::string_view text) {
-  return "# " + printable(text);
+  return "# " + visible_text(text);
+}
+
+std::string entry_source(const Entry& entry) {
+  return key_literal(entry.key) + " = " + to_source(entry.value);
 }
 
 struct ExpressionPrinter {
@@ -59,7 +79,7 @@ struct ExpressionPrinter {
 
   std::string operator()(const Map& entries) const {
     std::vector<std::string> parts;
-    for (const auto& [key, value] : entries) parts.push_back(key_literal(key) + " = " + to_source(value));
+    for (const auto& entry : entries) parts.push_back(entry_source(entry));
     if (parts.empty()) return "{}";
     const auto line = "{ " + join(parts, ", ") + " }";
     return may_break && line.size() > longest_inline_group ? "{\n" + join(parts, "\n") + "\n}" : line;
@@ -169,7 +189,7 @@ class Renderer {
     const auto name = group_at(first, depth);
     const auto begin = text_.size();
     if (name.empty()) {
-      add_field(first);
+      add_field(first, members.front());
     } else {
       std::size_t width = 0;
       for (const auto i : members) {
@@ -190,9 +210,21 @@ class Renderer {
     result_.regions.push_back({begin, text_.size(), index_, members});
   }
 
-  void add_field(const Field& field) {
+  void add_field(const Field& field, std::size_t index) {
     if (field.key) text_ += key_of(field) + (field.label ? " " + string_literal(*field.label) + " " : " = ");
-    text_ += to_source(field.value);
+    if (const auto* entries = std::get_if<Map>(&field.value.data); entries != nullptr && !entries->empty()) {
+      for (const auto& entry : *entries) {
+        text_ += &entry == &entries->front() ? "{ " : ", ";
+        const auto begin = text_.size();
+        text_ += entry_source(entry);
+        if (field.optional_entries.contains(entry.key)) {
+          result_.regions.push_back({begin, text_.size(), index_, {index}, entry.key});
+        }
+      }
+      text_ += " }";
+    } else {
+      text_ += to_source(field.value);
+    }
     if (!field.comment.empty()) text_ += " " + comment_line(field.comment);
   }
 

@@ -13,8 +13,9 @@ struct Rendering {
   /// The bytes of `text` that represent some fields of a block, or the whole block if `fields` is empty.
   struct Region {
     std::size_t begin, end;
-    std::size_t block;                ///< an index of `Draft::blocks`
-    std::vector<std::size_t> fields;  ///< indices of `Block::fields`
+    std::size_t block;                      ///< an index of `Draft::blocks`
+    std::vector<std::size_t> fields;        ///< indices of `Block::fields`
+    std::optional<std::string> entry = {};  ///< narrows it to one of the `optional_entries` of its field
   };
   std::string text;
   std::vector<Region> regions;       ///< inner ones first

@@ -107,8 +107,15 @@ class Round {
       return;
     }
     if (block.is_from_arguments) return;
+    if (region->entry) {
+      rejected_entries_[&block.fields[region->fields.front()]].emplace(*region->entry, why);
+      return;
+    }
     if (!block.is_auxiliary()) {
-      for (const auto index : region->fields) rejected_.emplace(&block.fields[index], why);
+      for (const auto index : region->fields) {
+        const auto& field = block.fields[index];
+        if (!field.keeps_position || field.value != Expression(Map{})) rejected_.emplace(&field, why);
+      }
       return;
     }
     // Drop the whole block through its users, because a volume without its path would be another volume.
@@ -121,6 +128,9 @@ class Round {
 
   /// Drops or replaces the rejected fields. Returns whether the draft has changed.
   bool finish() {
+    for (const auto& [field, entries] : rejected_entries_) {
+      for (const auto& [key, why] : entries) draft_.lose_entry(*field, key, why);
+    }
     // A skeleton adds a block, which invalidates iterators.
     for (std::size_t i = 0; i < draft_.blocks.size(); ++i) {
       auto& block = draft_.blocks[i];
@@ -131,7 +141,12 @@ class Round {
         if (rejection != rejected_.end() && is_image) {
           field.value = draft_.add_skeleton(block.name, field.source, rejection->second);
         }
-        if (rejection == rejected_.end() || is_image) {
+        if (rejection != rejected_.end() && field.keeps_position) {
+          for (const auto& entry : Map(std::get<Map>(field.value.data))) {
+            draft_.lose_entry(field, entry.key, rejection->second);
+          }
+        }
+        if (rejection == rejected_.end() || is_image || field.keeps_position) {
           kept.push_back(field);
         } else if (!field.source.empty()) {
           draft_.lose(field.source, rejection->second);
@@ -139,7 +154,7 @@ class Round {
       }
       block.fields = std::move(kept);
     }
-    return has_changed_ || !rejected_.empty();
+    return has_changed_ || !rejected_.empty() || !rejected_entries_.empty();
   }
 
  private:
@@ -172,7 +187,8 @@ class Round {
   Draft& draft_;
   const Rendering& source_;
   const SourceMap& sources_;
-  std::map<const Field*, std::string> rejected_;  ///< with the first reason
+  std::map<const Field*, std::string> rejected_;                           ///< with the first reason
+  std::map<Field*, std::map<std::string, std::string>> rejected_entries_;  ///< by key
   bool has_changed_ = false;
 };
 

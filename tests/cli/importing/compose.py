@@ -111,6 +111,29 @@ configs:
         self.assertIn(r'NOTIFY = "https://hooks.example.com/\(hook)"', self.source())
         self.assertEqual(self.secrets()["salt"], values["SALT"])
 
+    def test_an_ignored_file_is_private_in_each_form(self):
+        forms = {"merge": "x-a: &a {A: VALUE}\nservices: {web: {environment: {<<: *a}}}",
+                 "tag": "services: {web: {ports: !reset [], environment: {A: VALUE}}}",
+                 "documents": "---\nservices: {web: {environment: {A: VALUE}}}\n---\nservices: {web: {user: a}}",
+                 "windows": "\ufeffservices:\r\n  web:\r\n    environment:\r\n      A: VALUE\r\n"}
+        self.write("compose.yaml", "name: shop\nservices: {web: {image: 'nginx:1'}}")
+        for name, text in forms.items():
+            with self.subTest(name):
+                self.write("compose.override.yaml", text.replace("VALUE", "Quai9ieh").encode())
+                self.assert_code(self.run_import("compose", "compose.yaml", "compose.override.yaml", *HOST,
+                                                 "-o", f"{name}/cluster.herd"), 0)
+                self.assertIn("env { A = a-secret }", (self.directory / name / "cluster.herd").read_text())
+        self.write("compose.override.yaml", forms["tag"].encode("utf-16"))
+        result = self.run_import("compose", "compose.yaml", "compose.override.yaml", *HOST)
+        self.assert_code(result, 2)
+        self.assertIn("it is not UTF-8", result.err)
+
+    def test_a_committed_value_is_public_in_each_form(self):
+        self.write("settings.env", b"A = one word\r\nB: two words\r\nexport C='three words' # a comment\r\n")
+        self.commit()
+        self.compose("services: {web: {image: 'nginx:1', env_file: settings.env}}")
+        self.assertIn('env { A = "one word", B = "two words", C = "three words" }', self.source())
+
     def test_harmless_values_stay_and_are_listed(self):
         values = {"WORKERS": "4", "DEBUG": "false", "DB_HOST": "db", "CACHE": "redis://db:6379", "TZ": "Europe/Berlin",
                   "SITE": "https://shop.example.com", "VERSION": "1-alpine"}
@@ -231,6 +254,10 @@ services:
         self.assertIn('let directory = "/srv/shop"', self.source())
         self.assertIn(r'host_path = "\(directory)/data"', self.source())
         self.assertRegex(result.out, r"Copy before the first deployment:\n  data: to /srv/shop/data on each host.*\n\n")
+
+    def test_a_named_volume_is_listed_under_its_name_in_docker(self):
+        result = self.compose("services: {web: {image: 'nginx:1', volumes: ['rows:/data']}}\nvolumes: {rows: {}}")
+        self.assertIn("Copy before the first deployment:\n  shop_rows: to the Docker volume of that name", result.out)
 
     def test_a_path_above_the_compose_file_is_relative_too(self):
         self.write("data/table", "")

@@ -252,6 +252,37 @@ class Compose(Import):
         self.assert_code(result, 0)
         self.assertIn("db: HERD4108", result.out)
 
+    def test_all_data_is_listed_for_other_hosts(self):
+        volumes = {"rows": {"name": "shop_rows"}, "old": {"name": "old", "external": True},
+                   "bound": {"name": "bound", "driver_opts": {"type": "none", "o": "bind", "device": "/srv/bound"}},
+                   "plugin": {"name": "plugin", "driver": "local-persist"},
+                   "share": {"name": "share", "driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/a"}},
+                   "scratch": {"name": "scratch", "driver_opts": {"type": "tmpfs", "device": "tmpfs"}}}
+        paths = ["/srv/uploads", "/etc/letsencrypt", "/var/run/docker.sock", "/etc/localtime", "/proc"]
+        mounts = [{"type": "volume", "target": "/anonymous"},
+                  *({"type": "volume", "source": name, "target": "/" + name} for name in volumes),
+                  *({"type": "bind", "source": path, "target": "/host" + path} for path in paths)]
+        services = {"web": {"image": "debian:13", "restart": "always", "volumes": mounts}}
+        result = self.compose(services, volumes=volumes)
+        self.assert_code(result, 0)
+        lines = result.out.split("Copy before the first deployment:\n")[1].split("\n\n")[0].splitlines()
+        self.assertCountEqual([item for line in lines for item in line.strip().split(": ")[0].split(", ")],
+                              ["shop_rows", "old", "bound", "plugin", "services.web.volumes[0]", *paths[:2]])
+
+        self.write("bin/ip", "#!/bin/sh\necho '2: eth0    inet 10.0.0.1/24 scope global eth0'\n").chmod(0o755)
+        result = self.compose(services, "-o", "local/cluster.herd", volumes=volumes)
+        self.assert_code(result, 0)
+        self.assertNotIn("Copy before", result.out)
+
+    def test_the_volume_of_an_image_is_listed_for_other_hosts(self):
+        self.write("app/Dockerfile", "FROM debian:13\nVOLUME /uploads\n")
+        result = self.compose({"web": {"build": {"context": f"{self.directory}/app"}, "restart": "always"}})
+        self.assertRegex(result.out, "Copy before the first deployment:\n  `web` mounts no volume .*`/uploads`")
+
+    def test_an_invisible_character_is_escaped(self):
+        self.assert_code(self.compose({"web": {"image": "nginx:1", "environment": {"TITLE": "a\u200db"}}}), 0)
+        self.assertIn(r'TITLE = "a\u{200d}b"', self.source())
+
     def test_nothing_is_overwritten(self):
         self.write("cluster.herd", "mine")
         self.assert_code(self.compose({"web": {"image": "nginx:1"}}), 2)
@@ -259,9 +290,10 @@ class Compose(Import):
 
 
 class Marathon(Import):
-    def definitions(self, document):
-        self.write("apps.json", json.dumps(document))
-        self.assert_code(self.run_import("marathon", "apps.json"), 0)
+    def definitions(self, document, code=0):
+        self.write("apps.json", document if isinstance(document, str) else json.dumps(document))
+        self.result = self.run_import("marathon", "apps.json")
+        self.assert_code(self.result, code)
         self.source()
         self.assert_code(self.herdc("lock", PATH=f"{self.directory}/bin:{os.environ['PATH']}"), 0)
         self.assert_code(self.herdc("build"), 0)
@@ -296,6 +328,38 @@ class Marathon(Import):
         self.assertEqual((web["dependencies"], [port["name"] for port in web["portDefinitions"]],
                           web["healthChecks"][0]["portIndex"]),
                          (["/shop/db"], ["z", "a"], 1))
+
+    def test_a_port_keeps_both_protocols(self):
+        ports = [{"port": 0, "protocol": "udp,tcp", "name": "dns"}, {"port": 0, "protocol": "tcp", "name": "admin"}]
+        apps = self.definitions([
+            {"id": "/one", "cmd": "serve $PORT0 $PORT1", "portDefinitions": ports},
+            {"id": "/two", "cmd": "serve", "portDefinitions": [{**ports[0], "protocol": "tcp,udp"}, ports[1]]}])
+        self.assertEqual([app["portDefinitions"] for app in apps.values()], [ports, ports])
+
+    def test_a_port_keeps_its_position_if_a_setting_is_lost(self):
+        mappings = [{"containerPort": 80, "protocol": "sctp", "name": "a"}, {"containerPort": 81, "name": "Not valid"},
+                    {"containerPort": 82, "name": "a"}, {"containerPort": 83, "servicePort": 70000},
+                    {"containerPort": 84, "labels": {"note": "iePh4aen"}}, {"containerPort": 85, "name": "port3"}]
+        app = self.definitions({"id": "/web", "env": {"API_TOKEN": "iePh4aen"},
+                                "networks": [{"mode": "container/bridge"}],
+                                "container": {"docker": {"image": "nginx:1"}, "portMappings": mappings}}, code=1)
+        self.assertEqual([port["containerPort"] for port in app["/web"]["container"]["portMappings"]],
+                         [80, 81, 82, 83, 84, 85])
+        for loss in "[0] (protocol)", "[1].name", "[2].name", "[3] (service)", "[4] (labels)":
+            self.assertIn("portMappings" + loss, self.result.out.split("Lost:")[1])
+        self.assertNotIn("iePh4aen", self.source())
+
+    def test_the_spelling_of_a_number_does_not_matter(self):
+        app = self.definitions("""\ufeff{"id": "/web", "cmd": "serve", "cpus": 5e-1, "mem": 1e3, "instances": 2.0,
+            "backoffSeconds": 7.0, "env": {"VERSION": 1.10}, "portDefinitions": [{"port": 1.0e4}, {"port": 10001.0}],
+            "healthChecks": [{"protocol": "MESOS_TCP", "portIndex": 10e-1, "maxConsecutiveFailures": 5.0}],
+            "upgradeStrategy": {"minimumHealthCapacity": 5e-1}}""")["/web"]
+        self.assertEqual((app["cpus"], app["mem"], app["instances"], app["backoffSeconds"], app["env"]),
+                         (0.5, 1000, 2, 7, {"VERSION": "1.10"}))
+        self.assertEqual([port["port"] for port in app["portDefinitions"]], [10000, 10001])
+        check = app["healthChecks"][0]
+        self.assertEqual((check["portIndex"], check["maxConsecutiveFailures"]), (1, 5))
+        self.assertEqual(app["upgradeStrategy"]["minimumHealthCapacity"], 0.5)
 
     def test_volumes_and_strategies_stay_as_they_are(self):
         def app(name, volume):
