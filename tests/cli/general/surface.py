@@ -10,7 +10,7 @@ SURFACE = {
     "commands": 35,
     "options": 98,
     "fields": 609,
-    "diagnostic codes": 505,
+    "diagnostic codes": 508,
 }
 
 
