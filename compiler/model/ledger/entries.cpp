@@ -201,13 +201,15 @@ class LedgerBuilder {
 
   void add_scheduled(const topology::Launcher& launcher, const model::Declaration& workload) {
     const bool is_app = workload.kind == schema::BlockType::app;
-    const auto image = model::Workload(workload).image();
+    std::string likeness;
+    if (is_app) {
+      const auto image = model::AppView(workload).image();
+      likeness = image ? model_[*image].path : "any";
+    }
     add({.workload = workload.name,
          .kind = Kind::workload,
          .subject = is_app ? "app" : "job",
-         .value = !is_app ? ""
-                  : image ? model_[*image].path
-                          : "any",
+         .value = likeness,
          .span = workload.span});
     const auto pin = topology::pinned_hosts(workload);
     for (const auto& mount : topology::scheduled_mounts(model_, workload)) {

@@ -16,7 +16,8 @@ cp "$root/examples/factual/herd.lock" .
 
 # declare_app SCHEDULER NAMESPACE [VOLUME_FIELD]: NAMESPACE is that of the scheduler `k8s`.
 declare_app() {
-  sed "s/namespace = \"lab\"/namespace = \"$2\"/" "$integration/schedulers/kubernetes/cluster.herd" - >cluster.herd <<END
+  sed "s/namespace = \"lab\"/namespace = \"$2\"/" \
+    "$integration/schedulers/kubernetes/cluster.herd" - >cluster.herd <<END
 kubernetes spare { context = "test", namespace = "spare" }
 volume rows { size = 1GiB${3:+, $3} }
 app db from small { on = $1, cmd = "exec sleep 3600", mounts { "/data" = rows } }
