@@ -3,6 +3,8 @@
 # translated the ignore file to `ignore_rules`. A rule is identified by its index in that array.
 import images/catalog
 
+declare -gA omitted_paths=() # further files and directories that list_context leaves out
+
 # The results of list_context. Each path starts with `./`.
 context_paths=()   # everything that is not ignored
 context_files=()   # the regular files among them
@@ -25,7 +27,7 @@ list_context() {
     next=$((next + ${#batch[@]}))
     while IFS= read -rd '' matches && read -rd '' type && read -rd '' permissions &&
       IFS= read -rd '' path && IFS= read -rd '' target; do
-      if is_always_excluded "$path" "$type"; then
+      if [[ -n ${omitted_paths[$path]-} ]] || is_always_excluded "$path" "$type"; then
         continue
       fi
 

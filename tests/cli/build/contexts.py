@@ -14,6 +14,11 @@ from herdc import Case, main
 
 IMAGE = 'image app { dockerfile = "app/Dockerfile" }\n'
 STEPS = 'image app { base = debian, steps = [{ copy = "site", to = "/srv" }] }\n'
+USER = 'service api { image = app, on = "ops1", memory = 64MiB, cpus = 0.1 }\n'
+SCHEDULED = """\
+service scheduler { image = debian, on = "ops1", provides = "marathon", memory = 1GiB, cpus = 1, ports { http = 8080 } }
+app shop { image = app, memory = 64MiB, cpus = 0.1, allow HERD6223 because "no agent is needed" }
+"""
 COPIES_IGNORED = 'allow HERD6046 because "a test"\n'
 CONTEXT = "generated/demo/images/app"
 # Keeps a copy of the last build context. Images are looked up by ID only, and every ID exists.
@@ -84,6 +89,11 @@ class Contexts(Case):
         self.assertEqual("HERD7047" in plan.err, "outdated app" in self.herdc(shell=OUTDATED_IMAGES).out)
         return "HERD7047" in plan.err
 
+    def refusals(self, tag="all"):
+        result = self.herdc(shell=REFUSALS, TAG=tag)
+        self.assert_code(result, 0)
+        return result.out.strip()
+
     def context(self):
         """Returns the files and links that the builder receives."""
         self.record()
@@ -114,29 +124,70 @@ class Contexts(Case):
         self.assertEqual(os.listdir(self.directory / CONTEXT), ["Dockerfile"])
 
     def test_the_playbook_refuses_a_selected_service_with_old_code(self):
-        def refusals(tag="all"):
-            result = self.herdc(shell=REFUSALS, TAG=tag)
-            self.assert_code(result, 0)
-            return result.out.strip()
-
         users = ('image child { base = app, steps = [{ run = "true" }] }\n'
                  'service api { image = child, on = "ops1", memory = 64MiB, cpus = 0.1 }\n')
         self.cluster(more=IMAGE + users)
         self.record()
-        self.assertEqual(refusals(), "")
+        self.assertEqual(self.refusals(), "")
         for name in "app/main.js", "app/Dockerfile.dockerignore":
             added = self.write(name, "new")
-            self.assertIn("api would run old code", refusals())
-            self.assertEqual(refusals("herd-web"), "")
+            self.assertIn("api would run old code", self.refusals())
+            self.assertEqual(self.refusals("herd-web"), "")
             added.unlink()
 
         self.write("app/main.js", "new")
         (self.directory / "app").rename(self.directory / "elsewhere")
-        self.assertEqual(refusals(), "")
+        self.assertEqual(self.refusals(), "")
         (self.directory / "elsewhere").rename(self.directory / "app")
         self.cluster(more=IMAGE + users.replace("] }", '], allow HERD7047 because "it is released monthly" }'))
         self.assert_code(self.herdc("build"), 0)
-        self.assertEqual(refusals(), "")
+        self.assertEqual(self.refusals(), "")
+
+    def test_the_playbook_refuses_an_app_with_old_code(self):
+        self.cluster(more=IMAGE + SCHEDULED)
+        self.record()
+        self.assertNotIn("old code", self.refusals())
+        self.write("app/main.js", "new")
+        self.assertIn("scheduler would run old code, because the files of image app", self.refusals())
+        self.assertEqual(self.refusals("herd-web"), "")
+
+    def test_files_that_git_ignores_are_old_code_only_if_the_build_had_others(self):
+        self.cluster(more=IMAGE + USER)
+        self.write(".gitignore", "__pycache__/\n*.out\n")
+        self.write("app/lib/main.py", "one")
+        self.record()
+        self.commit()
+        for name in "app/lib/__pycache__/main.pyc", "app/a [1].out":
+            self.write(name, "one")
+        self.assertEqual(self.refusals(), "")
+        self.write("app/new/__pycache__/module.pyc", "")
+        added = self.write("app/new/module.py", "")
+        self.assertIn("api would run old code", self.refusals())
+        added.unlink()
+
+        self.record()
+        self.assertEqual(self.refusals(), "")
+        self.write("app/a [1].out", "two")
+        self.assertIn("api would run old code", self.refusals())
+
+    def test_a_partial_checkout_has_no_old_code(self):
+        self.cluster(more=IMAGE + USER)
+        self.write("app/lib/main.py", "one")
+        vendored = self.write("app/vendor/module.py", "one")
+        for words in ("init",), ("add", "."), ("commit", "--message=first"):
+            self.git("-C", "app/vendor", *words)
+        self.record()
+        self.commit()
+        self.git("sparse-checkout", "set", "--no-cone", "/*", "!/app/lib/")
+        self.assertFalse((self.directory / "app/lib").exists())
+        self.assertEqual(self.refusals(), "")
+        self.git("sparse-checkout", "disable")
+
+        vendored.write_text("two")
+        self.assertIn("api would run old code", self.refusals())
+        shutil.rmtree(vendored.parent)
+        vendored.parent.mkdir()  # as after a clone without the submodules
+        self.assertEqual(self.refusals(), "")
 
     def test_the_checks_warn_about_an_outdated_build_unless_builds_are_signed(self):
         def assert_warnings(count):

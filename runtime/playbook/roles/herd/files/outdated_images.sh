@@ -9,8 +9,29 @@ import images/checkout
 wanted=("${@:2}")
 project_option=$generated_directory/../..
 
-# The empty directory of a submodule is no code.
-has_code() { find_checkout && [[ -n $(ls -A -- "$checkout_root/$context") ]]; }
+# list_in_git OPTION...: lists files of the selected image's context. Prints nothing outside a repository.
+list_in_git() { git -C "$checkout_root/$context" ls-files -z "$@" 2>/dev/null || true; }
+
+# A sparse checkout and the empty directory of a submodule lack code, so nothing can be concluded from them.
+has_code() {
+  local entry path
+  find_checkout && [[ -n $(ls -A -- "$checkout_root/$context") ]] || return 1
+  while IFS= read -rd '' entry; do
+    path=$checkout_root/$context/${entry#*$'\t'}
+    if [[ $entry == S* && ! -e $path ]] || [[ -d $path && -z $(ls -A -- "$path") ]]; then
+      return 1
+    fi
+  done < <(list_in_git -t --stage | grep -zE '^(S|. 160000) ')
+}
+
+# Prints the digest without the files that git ignores, such as the __pycache__ that a test leaves.
+digest_without_ignored_files() (
+  local path
+  while IFS= read -rd '' path; do
+    omitted_paths["./${path%/}"]=yes
+  done < <(list_in_git --others --ignored --exclude-standard --directory)
+  digest_context ''
+)
 
 # is_outdated NAME: its parents must have been examined. Adds the image to `checkout_digests`.
 is_outdated() {
@@ -28,6 +49,9 @@ is_outdated() {
     return 1
   fi
   checkout_digests[$name]=$(digest_context '') || die "$could_not_run" "cannot read the context of image $name"
+  if [[ -n $context && ${checkout_digests[$name]} != "${built_contexts[0]-}" ]]; then
+    checkout_digests[$name]=$(digest_without_ignored_files) || die "$could_not_run" "cannot read the context of $name"
+  fi
   # The rules of an outdated ignore file may select other files than a new build would.
   if [[ -n $context && ${#built_contexts[@]} != 0 ]] && ! (check_ignore_file) &>/dev/null; then
     return 0
