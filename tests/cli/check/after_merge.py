@@ -120,6 +120,30 @@ class AfterMerge(Repository):
         self.assertIn("/srv/typo", done.stderr)
         self.assertEqual(len((self.top / "played").read_text().splitlines()), 1)
 
+    def test_merges_that_are_refused_only_together_are_released_one_by_one(self):
+        self.cluster(on="ops\n  ports { http = 8001 }")
+        self.publish()
+        self.assert_released()
+        self.commit_edit("8001", "8002")
+        self.edit("service web", "service api { image = debian, on = ops, memory = 64MiB, cpus = 0.1, "
+                                 "ports { http = 8001 } }\nservice web")
+        self.assert_code(self.check(), 0)
+        self.git("commit", "--message=Take the port")
+        self.assert_code(self.herdc("check", "--staged", "--from", "HEAD~2"), 1)  # as one pull request
+
+        self.git("push", "origin", "main")
+        done = self.release()
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stderr, r"(?s)HERD7057.*refused only together.*Take the port.*revert the later one")
+        self.assertEqual(len((self.top / "played").read_text().splitlines()), 1)
+
+        later = self.git("rev-parse", "HEAD").stdout.strip()
+        for words in ("revert", "--no-edit"), ("cherry-pick",):
+            self.git(*words, later)
+            self.git("push", "origin", "main")
+            self.assert_released()
+        self.assertTrue((self.directory / "generated/demo/core/api.sh").exists())
+
 
 if __name__ == "__main__":
     main()
