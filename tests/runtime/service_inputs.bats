@@ -217,6 +217,11 @@ templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--pa
   HERD_SECRETS='' web --dry-run # as at boot
   assert_log keep
 
+  on_docker 'logs *' 'echo "Error: p@ss word"; seq 40; echo "p%40ss%20word"'
+  HERD_SHOW_LOG=yes web --json --status # as the playbook does after a crash
+  assert_output '| Error: [secret]' '| [secret]'
+  clear_docker_rules
+
   write_file "$HERD_SECRETS/password" 'p@ss' # a part of the previous one
   fail_docker --nth=1 'start *'
   on_docker 'logs *' 'echo "tried p@ss word and p%40ss"'

@@ -106,7 +106,7 @@ change cluster.herd 'memory = 256MiB' 'memory = 384MiB'
 build_images
 commit "Give web more memory"
 record playbook-check 0 "$playbook --check" '/^changed:/!d'
-record playbook 0 "$playbook" '/^PLAY RECAP/,$!d'
+record playbook 0 "$playbook" '/^TASK .*Report the result/,$!d'
 change app/app.py 'import psycopg2' 'import psycopg'
 build_images
 commit "Break the app"
