@@ -32,6 +32,10 @@ constexpr std::array<Unpacker, 6> unpackers = {{{"tar", 'C', "--directory"},
                                                 {"unsquashfs", 'd', "-dest"},
                                                 {"7z", 'o', "-o"}}};
 constexpr std::array<std::string_view, 3> bootstrappers = {"debootstrap", "mmdebstrap", "pacstrap"};
+/// Programs that run their arguments as a command, besides those that `inner_program_at` skips.
+constexpr std::array<std::string_view, 5> launchers = {"timeout", "retry", "fakeroot", "eatmydata", "ionice"};
+constexpr std::array<std::string_view, 6> system_directories = {"/bin",  "/etc", "/lib",
+                                                                "/sbin", "/usr", "/var"};
 /// Programs that put no new directory next to unpacked files.
 constexpr std::array<std::string_view, 22> file_utilities = {
     "cd",  "mkdir", "rm",   "chmod", "chown",  "echo", "printf", "ls",   "set", "export", "cat",
@@ -71,6 +75,36 @@ bool describes_other_files(std::string_view path) {
   return std::ranges::any_of(parts, [&](auto part) { return name.find(part) != std::string::npos; });
 }
 
+bool is_archive_url(std::string_view word) {
+  const auto name = base_name(word);
+  return word.find("://") != std::string_view::npos &&
+         (name.find(".tar") != std::string_view::npos || name.ends_with(".tgz") || name.ends_with(".zip"));
+}
+
+/// Removes a launcher and its arguments before a program that downloads or unpacks.
+void skip_launcher(Command& command) {
+  const auto first = inner_program_at(command, 0);
+  if (first == command.size() || !is_one_of(launchers, base_name(command[first].text))) return;
+  const auto program = std::ranges::find_if(command, [](const Token& token) {
+    return is_fetcher(token.text) || std::ranges::count(unpackers, token.text, &Unpacker::name) > 0;
+  });
+  if (program != command.end()) command.erase(command.begin(), program);
+}
+
+/// Rewrites the traditional options of tar, so that `xfC a b` becomes `-x -f a -C b`.
+std::vector<std::string> with_separate_options(const std::vector<std::string>& arguments) {
+  if (arguments.empty() || is_flag(arguments[0])) return arguments;
+  std::vector<std::string> result;
+  auto next = arguments.begin() + 1;
+  for (const char letter : arguments[0]) {
+    result.push_back({'-', letter});
+    const bool takes_value = std::string_view("fCITX").find(letter) != std::string_view::npos;
+    if (takes_value && next != arguments.end()) result.push_back(*next++);
+  }
+  result.insert(result.end(), next, arguments.end());
+  return result;
+}
+
 /// Applies the commands of one RUN to the files of its stage.
 class ScriptTracker {
  public:
@@ -81,6 +115,7 @@ class ScriptTracker {
     for (auto& pipeline : split_commands(texts_of(words))) {
       for (auto& command : pipeline) {
         expand_variables(command);
+        skip_launcher(command);
         read(command, words);
       }
       if (verifies(pipeline)) verify(pipeline);
@@ -125,10 +160,23 @@ class ScriptTracker {
     if (program < command.size() && !is_fetcher(base_name(command[program].text))) {
       std::vector<std::string> arguments;
       for (auto at = program + 1; at < command.size(); ++at) arguments.push_back(command[at].text);
-      read_program(base_name(command[program].text), std::move(arguments));
+      const auto name = base_name(command[program].text);
+      if (!is_one_of(file_utilities, name)) fetch_archive(arguments, words[command[program].word].range);
+      read_program(name, std::move(arguments));
     }
     if (!stream_) return;
     for (const auto& file : files_written(command)) files_.add_file(file, *stream_);
+  }
+
+  /// Takes any program that gets the URL of an archive for a download tool, such as `aws s3 cp URL FILE`.
+  void fetch_archive(const std::vector<std::string>& arguments, Range program) {
+    const auto url = std::ranges::find_if(arguments, is_archive_url);
+    if (url == arguments.end()) return;
+    stream_ = program;
+    const auto destination = std::next(url) == arguments.end() ? "" : *std::next(url);
+    if (destination == "-") return;
+    files_.add_file(*url, program);
+    if (!is_flag(destination)) files_.add_file(destination, program);
   }
 
   /// Lets a download that `arguments` name flow into the pipeline.
@@ -149,28 +197,46 @@ class ScriptTracker {
       if (is_redirection(word)) break;
       if (!is_flag(word)) operands.push_back(word);
     }
+    if (name == "mkdir" || name == "install") {
+      for (const auto& path : operands) files_.add_own_path(absolute_path(path, directory_));
+    }
     if (is_one_of(movers, name) || name == "rsync") {
+      const auto target = name == "rsync" ? "" : option_value(arguments, 't', "--target-directory");
+      if (!target.empty()) {
+        std::erase(operands, target);
+        operands.push_back(target + "/");
+      }
       move(operands, name == "rsync");
-    } else if (name == "cd" && !operands.empty()) {
-      directory_ = absolute_path(operands[0], directory_);
+    } else if (name == "popd" || (name == "cd" && operands == std::vector<std::string>{"-"})) {
+      std::swap(directory_, previous_directory_);
+    } else if ((name == "cd" || name == "pushd") && !operands.empty()) {
+      previous_directory_ = std::exchange(directory_, absolute_path(operands[0], directory_));
     } else if (name == "rm") {
       for (const auto& path : operands) files_.remove_tree(absolute_path(path, directory_));
     } else if (!is_one_of(file_utilities, name)) {
-      files_.note_build();
-      if (!is_one_of(bootstrappers, name)) {
-        operands = {option_value(arguments, 0, "--root"), option_value(arguments, 0, "--installroot")};
-      }
-      for (const auto& path : operands) {
-        if (!path.empty()) files_.add_base(absolute_path(path, directory_));
-      }
+      build(name, arguments, std::move(operands));
+    }
+  }
+
+  /// Reads a program that may create any path that it names, or install a system in one.
+  void build(std::string_view name, const std::vector<std::string>& arguments,
+             std::vector<std::string> roots) {
+    files_.note_build();
+    for (const auto& word : arguments) {
+      files_.add_own_path(absolute_path(word.substr(word.find('=') + 1), directory_));
+    }
+    if (!is_one_of(bootstrappers, name)) {
+      roots = {option_value(arguments, name == "apk" ? 'p' : '\0', "--root"),
+               option_value(arguments, 0, "--installroot"), option_value(arguments, 0, "DESTDIR")};
+    }
+    for (const auto& path : roots) {
+      if (!path.empty()) files_.add_base(absolute_path(path, directory_));
     }
   }
 
   void unpack(const Unpacker& unpacker, std::vector<std::string> arguments) {
     const bool is_tar = unpacker.name.ends_with("tar");
-    if (is_tar && !arguments.empty() && !is_flag(arguments[0])) {
-      arguments[0] = "-" + arguments[0];  // `tar xzf`
-    }
+    if (is_tar) arguments = with_separate_options(arguments);
     const auto destination = option_value(arguments, unpacker.letter, unpacker.option);
     std::erase(arguments, destination);  // It may have the name of a download.
     open_files(arguments);
@@ -180,6 +246,9 @@ class ScriptTracker {
           return word == option || has_letter(word.substr(0, word.find_first_of("C/")), letter);
         });
       };
+      if (has('c', "--create") && std::ranges::count(arguments, ".") > 0) {
+        stream_ = files_.tree(absolute_path(destination, directory_), true);
+      }
       if (!has('x', "--extract") || has('O', "--to-stdout")) return;
     }
     const auto target = absolute_path(destination, directory_);
@@ -198,30 +267,37 @@ class ScriptTracker {
       const auto& source = operands[at];
       const auto path = absolute_path(source, directory_);
       const auto download = files_.tree(path, is_spelled_as_directory(source));
+      const auto target = absolute_path(destination, directory_);
+      if (is_one_of(system_directories, path) && path != "/etc") files_.add_base(target);
       if (!download) continue;
       const bool is_content = is_spelled_as_directory(source) && (is_rsync || !source.ends_with('/'));
       const bool keeps_name = !is_content && (is_rsync || is_spelled_as_directory(destination));
-      const auto target = absolute_path(destination, directory_);
       files_.add_tree(keeps_name ? absolute_path(base_name(path), target) : target, *download);
     }
   }
 
-  /// A check that names downloads verifies only those. Any other may read their names from a file.
+  /// A check that names downloads verifies only those. Any other may read their names from a file, or check
+  /// the unpacked files.
   void verify(const Pipeline& pipeline) {
     std::vector<Range> named;
+    std::vector<std::string> paths{directory_};
     for (const auto& command : pipeline) {
       for (const auto& token : command) {
         const auto download = files_.file(token.text);
-        if (download && describes_other_files(token.text)) return files_.verify(std::nullopt);
+        if (download && describes_other_files(token.text)) return files_.verify_files();
         if (download) named.push_back(*download);
+        paths.push_back(absolute_path(token.text, directory_));
       }
     }
-    if (named.empty()) files_.verify(std::nullopt);
     for (const auto download : named) files_.verify(download);
+    if (!named.empty()) return;
+    files_.verify_files();
+    for (const auto& path : paths) files_.verify_tree(path);
   }
 
   StageFiles& files_;
   std::string directory_;
+  std::string previous_directory_ = "/";
   std::map<std::string, std::string> variables_;
   std::optional<Range> stream_;  ///< The download that flows through the current pipeline.
 };
@@ -244,7 +320,8 @@ class BuildTracker {
   struct State {
     StageFiles files;
     std::string directory = "/";
-    Range root_copy;  ///< The last COPY of a download to `/`.
+    Range root_copy;                      ///< The last COPY of a download to `/`.
+    std::set<std::string> system_copies;  ///< The system directories that come from a download.
   };
 
   void apply(const StageInstruction& step) {
@@ -268,6 +345,7 @@ class BuildTracker {
     auto& state = states_.back();
     const auto path = absolute_path(source, "/"), target = absolute_path(step.destination, state.directory);
     if (step.stages.empty()) {
+      state.files.add_own_path(target);
       const bool from_image = !step.instruction->sources.empty();
       const bool unpacks = step.instruction->keyword == "ADD" && source.find(".tar") != std::string::npos;
       if (from_image ? path == "/" : unpacks) state.files.add_base(target);
@@ -276,10 +354,25 @@ class BuildTracker {
     const auto& origin = states_[step.stages[0]].files;
     if (const auto download = origin.file(source)) state.files.add_file(step.destination, *download);
     if (origin.is_base(path)) state.files.add_base(target);
-    if (const auto download = origin.tree(path, is_spelled_as_directory(source))) {
+    const auto download = origin.tree(path, is_spelled_as_directory(source));
+    if (download) {
       state.files.add_tree(target, *download);
       if (target == "/") state.root_copy = step.instruction->range;
     }
+    if (is_one_of(system_directories, target) && path.ends_with(target)) {
+      copy_system_directory(step, origin.tree(absolute_path("..", path), true), target);
+    }
+  }
+
+  /// A root can be copied one directory at a time. A program alone brings at most /bin and /lib.
+  void copy_system_directory(const StageInstruction& step, std::optional<Range> download,
+                             const std::string& target) {
+    auto& state = states_.back();
+    if (!download) return;
+    state.system_copies.insert(target);
+    if (state.system_copies.size() < 3) return;
+    state.files.add_tree("/", *download);
+    state.root_copy = step.instruction->range;
   }
 
   void check_root() {

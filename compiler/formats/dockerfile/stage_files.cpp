@@ -4,6 +4,7 @@
 
 #include "compiler/formats/dockerfile/arguments.h"
 #include "compiler/formats/dockerfile/downloads.h"
+#include "compiler/support/base/file_system.h"
 
 namespace herdc::dockerfile {
 namespace {
@@ -48,6 +49,9 @@ void StageFiles::add_base(const std::string& directory) {
 std::optional<Range> StageFiles::tree(const std::string& path, bool is_directory) const {
   if (is_base(path)) return std::nullopt;
   if (const auto found = trees_.find(path); found != trees_.end()) return found->second.download;
+  if (std::ranges::any_of(own_paths_, [&](const auto& own) { return is_within(own, path); })) {
+    return std::nullopt;
+  }
   // Archives of containers often have everything in this directory.
   const bool is_root = base_name(path) == "rootfs";
   for (auto parent = path; (is_directory || is_root) && parent != "/";) {
@@ -60,10 +64,17 @@ std::optional<Range> StageFiles::tree(const std::string& path, bool is_directory
   return std::nullopt;
 }
 
-void StageFiles::verify(std::optional<Range> download) {
-  const auto is_verified = [&](Range range) { return !download || download->begin == range.begin; };
-  std::erase_if(files_, [&](const auto& entry) { return is_verified(entry.second); });
-  std::erase_if(trees_, [&](const auto& entry) { return is_verified(entry.second.download); });
+void StageFiles::verify(Range download) {
+  std::erase_if(files_, [&](const auto& entry) { return entry.second.begin == download.begin; });
+  std::erase_if(trees_, [&](const auto& entry) { return entry.second.download.begin == download.begin; });
+}
+
+void StageFiles::verify_files() {
+  while (!files_.empty()) verify(files_.begin()->second);
+}
+
+void StageFiles::verify_tree(const std::string& path) {
+  std::erase_if(trees_, [&](const auto& entry) { return is_within(path, entry.first); });
 }
 
 }  // namespace herdc::dockerfile

@@ -31,11 +31,17 @@ class StageFiles {
   /// because the path could otherwise be a single file.
   std::optional<Range> tree(const std::string& path, bool is_directory) const;
   void remove_tree(const std::string& directory) { trees_.erase(directory); }
+  /// Records that a step creates `path`, so that neither it nor its parents count as parts of an archive.
+  void add_own_path(const std::string& path) { own_paths_.insert(path); }
 
   /// Records that a program has run which may have built new files next to the unpacked ones.
   void note_build() { ++builds_; }
-  /// Forgets `download`, or all downloads, because a checksum has verified them.
-  void verify(std::optional<Range> download);
+  /// Forgets `download`, because a checksum has verified it.
+  void verify(Range download);
+  /// Forgets the downloads that are in files. A list of checksums cannot cover one that was only piped.
+  void verify_files();
+  /// Forgets the download that was unpacked in `path` or above it, because a checksum covers its content.
+  void verify_tree(const std::string& path);
 
  private:
   struct Tree {
@@ -46,6 +52,7 @@ class StageFiles {
   std::map<std::string, Range> files_;
   std::map<std::string, Tree> trees_;
   std::set<std::string> bases_;
+  std::set<std::string> own_paths_;
   std::size_t builds_ = 0;
 };
 
