@@ -181,8 +181,14 @@ class HostDefiner {
     if (matched) item = model::make_shared_value(std::move(*matched), item.span);
     const auto& row = *item.get<model::Map>();
     if (!row.contains("name")) return check_columns(row) && add(item, attributes, span);
-    const auto row_attributes = parse_attributes(item, span);
     const auto& name = row.at("name");
+    if (name.is_none() && is_column(name, ev_.files())) {
+      ev_.report(frame_, catalog::bad_data_file, name.span, ev_.sources()[name.key.file].path,
+                 "a list of hosts", "this row has no `name`")
+          .with_hint("name the host, or remove the row if it is a total or a note");
+      return false;
+    }
+    const auto row_attributes = parse_attributes(item, span);
     return row_attributes &&
            add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
   }

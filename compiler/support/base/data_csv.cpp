@@ -29,6 +29,14 @@ bool is_empty(const Cell& cell) {
   return cell.text.empty();
 }
 
+/// Returns whether the tab at `at` only aligns the cell before or after a comma or a semicolon.
+bool is_padding(std::string_view text, std::size_t at) {
+  const auto is_separator = [&](std::size_t i) {
+    return i != text.npos && (text[i] == ',' || text[i] == ';');
+  };
+  return is_separator(text.find_last_not_of(" \t", at)) || is_separator(text.find_first_not_of(" \t", at));
+}
+
 /// Returns the most frequent separator outside quotes in `header`, or a comma if there is none.
 char separator_of(std::string_view header) {
   constexpr std::string_view separators = ",;\t";  // The first one wins a tie.
@@ -37,6 +45,12 @@ char separator_of(std::string_view header) {
   for (std::size_t at = 0; at < header.size() && header[at] != '\r' && header[at] != '\n'; ++at) {
     if (header[at] == '"' && starts_cell) {  // The second quote of `""` starts the next quoted part.
       at = std::min(header.find('"', at + 1), header.size());
+    } else if (header[at] == '\t') {
+      const auto end = std::min(header.find_first_not_of(" \t", at), header.size());
+      const auto tabs = static_cast<std::size_t>(std::ranges::count(header.substr(at, end - at), '\t'));
+      if (!is_padding(header, at)) counts.back() += tabs;
+      starts_cell = true;
+      at = end - 1;
     } else if (header[at] != ' ') {
       const auto index = separators.find(header[at]);
       starts_cell = index != std::string_view::npos;

@@ -59,6 +59,8 @@ class DataFiles(Case):
         for text in [
             CLEAN.replace(",", ";").replace("\n", "\r\n"),
             CLEAN.replace(",", "\t"),
+            CLEAN.replace(",", ",\t\t"),
+            CLEAN.replace(",", "\t\t; "),
             "sep=,\n" + CLEAN,
             "\ufeffsep=|\r\n" + CLEAN.replace(",", "|"),
             CLEAN.replace("name,address,rack", "Name,ADDRESS,Rack"),
@@ -99,6 +101,7 @@ class DataFiles(Case):
             ("Servers, Berlin\n" + CLEAN, "2:1", "remove any title above the header"),
             (CLEAN.replace("name", "host"), "1:1", "needs one column `name`"),
             ("Name,NAME\nnas1,nas2\n", "1:1", "needs one column `name`"),
+            (CLEAN + ",,2 racks\n", "4:1", "this row has no `name`"),
             ("name,,rack\nnas1,,a\nnas2,x,b\n", "3:6", "the column of this value has no name"),
             ("name,note,rack\nnas1,x,a\nnas2,x,y,\n", "3:1", "the first row has 3 cells, but this row has 4"),
             ("name;address\nnas1,10.0.0.1\n", "2:1", "separate cells with `;`"),
