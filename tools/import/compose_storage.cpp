@@ -48,7 +48,8 @@ void set_permissions(Block& secret, const LocalFile& file) {
 bool belongs_to_host(const std::string& path) {
   static const Regex own(
       "/(etc|home|tmp|usr|var|var/lib|var/log)?|/(boot|dev|proc|run|sys)(/.*)?|.*\\.sock|"
-      "/etc/(group|hostname|hosts|machine-id|os-release|passwd|resolv.conf|ssl/certs.*)|"
+      "/etc/(group|hostname|hosts|machine-id|os-release|passwd|resolv.conf|shadow)|"
+      "/etc/ssl/certs(/ca-certificates.crt)?|"
       "/usr/(bin|sbin|lib|share/zoneinfo)(/.*)?|/var/lib/(containerd|dbus)(/.*)?|"
       "/var/lib/docker(/containers|/volumes)?|/var/log/journal");
   return own.matches(model::canonical_host_path(path)) || model::is_time_zone_file(path);
@@ -129,11 +130,12 @@ Expression ServiceConverter::host_path_of(const std::string& path) {
 
   const auto& variable = context_.directories.at(project_.directory);
   const auto rest = path.substr(directory.size() - 1);
-  if (!context_.settings.has_other_hosts || context_.settings.inspect(path).type.empty()) {
+  if (!context_.settings.has_other_hosts) {
     draft_.approximate(relative(path), fmt::format("it is in `{}` on each host", variable.text()));
-  } else {
-    list_to_copy(relative(path), on_host + rest);
   }
+  // Compose creates a missing directory, so the project runs on another machine, which has the data.
+  const bool is_elsewhere = context_.settings.inspect(path).type.empty();
+  list_to_copy(relative(path), on_host + rest + (is_elsewhere ? ", from where the project runs," : ""));
   return Interpolation{{variable, rest}};
 }
 

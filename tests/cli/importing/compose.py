@@ -253,7 +253,8 @@ services:
         result = self.compose("services: {web: {image: 'nginx:1', volumes: ['./data:/data', './logs:/logs']}}")
         self.assertIn('let directory = "/srv/shop"', self.source())
         self.assertIn(r'host_path = "\(directory)/data"', self.source())
-        self.assertRegex(result.out, r"Copy before the first deployment:\n  data: to /srv/shop/data on each host.*\n\n")
+        self.assertRegex(result.out, r"Copy before the first deployment:\n  data: to /srv/shop/data on each host.*\n"
+                                     r"  logs: to /srv/shop/logs, from where the project runs, on each host")
 
     def test_a_named_volume_is_listed_under_its_name_in_docker(self):
         result = self.compose("services: {web: {image: 'nginx:1', volumes: ['rows:/data']}}\nvolumes: {rows: {}}")

@@ -258,7 +258,8 @@ class Compose(Import):
                    "plugin": {"name": "plugin", "driver": "local-persist"},
                    "share": {"name": "share", "driver_opts": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/a"}},
                    "scratch": {"name": "scratch", "driver_opts": {"type": "tmpfs", "device": "tmpfs"}}}
-        paths = ["/srv/uploads", "/etc/letsencrypt", "/var/run/docker.sock", "/etc/localtime", "/proc"]
+        paths = ["/srv/uploads", "/etc/letsencrypt", "/etc/ssl/certs/shop.crt", "/var/run/docker.sock",
+                 "/etc/localtime", "/etc/ssl/certs", "/proc"]
         mounts = [{"type": "volume", "target": "/anonymous"},
                   *({"type": "volume", "source": name, "target": "/" + name} for name in volumes),
                   *({"type": "bind", "source": path, "target": "/host" + path} for path in paths)]
@@ -267,7 +268,7 @@ class Compose(Import):
         self.assert_code(result, 0)
         lines = result.out.split("Copy before the first deployment:\n")[1].split("\n\n")[0].splitlines()
         self.assertCountEqual([item for line in lines for item in line.strip().split(": ")[0].split(", ")],
-                              ["shop_rows", "old", "bound", "plugin", "services.web.volumes[0]", *paths[:2]])
+                              ["shop_rows", "old", "bound", "plugin", "services.web.volumes[0]", *paths[:3]])
 
         self.write("bin/ip", "#!/bin/sh\necho '2: eth0    inet 10.0.0.1/24 scope global eth0'\n").chmod(0o755)
         result = self.compose(services, "-o", "local/cluster.herd", volumes=volumes)
