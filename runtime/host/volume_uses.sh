@@ -30,11 +30,16 @@ read_use() {
 }
 
 # record_use STORAGE SERVICE WRITERS [LINE...]: replaces the service's record, and deletes those of its predecessors.
+# A service that has only shared the volume with a database does not succeed it, so that may return.
 record_use() {
-  local storage=$1 own=$2 writers=$3 directory file
+  local storage=$1 own=$2 writers=$3 directory file is_successor=yes
   locate_uses "$storage"
   directory=$REPLY
+  if [[ -f $directory/$own && ${4-} != 'version '* ]]; then
+    is_successor=''
+  fi
   update_record "$directory/$own" "storage $storage" "${@:4}"
+  [[ -n $is_successor ]] || return 0
   for file in "$directory"/*; do
     if [[ ,$writers,$own, != *",${file##*/},"* ]]; then
       update_record "$file"

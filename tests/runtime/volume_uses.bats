@@ -126,10 +126,12 @@ END
 }
 
 @test "the advice works, and is needed once" {
-  check : 'db:17.1 data big' '' "Copy them to $big with \`cp -a\`, and then use --allow-data-change=/data/uploads"
-  cp -a "$data/uploads" "$big"
+  check : 'db:17.1 data big' '' "\`cp -aT $data/uploads $big\`, and then use --allow-data-change=/data/uploads"
+  mkdir "$big" # as for a new disk
+  cp -aT "$data/uploads" "$big"
   db --allow-data-change=/data/uploads
   assert_status 0
+  assert_equal bytes "$(<"$big/2020/photo")"
   deploy db:17.2 data big
   prune
   deploy db:17.1 data big
@@ -166,6 +168,42 @@ END
   db --dry-run --moving
   assert_status 2
   assert_output "would hide the files that db has in $data/uploads"
+}
+
+# mark STATE STORAGE...: gives volumes a state of a move.
+mark() {
+  run_bash service/main 'load_project; set_host ops1; require_ownership; read_volume_states
+    for storage in "${@:2}"; do set_volume_state "$storage" "$1" data db ops2 "$storage"; done
+    save_volume_states' "$@"
+  assert_status 0
+}
+
+check_arrival() { # STATUS MOVED_STORAGE...
+  restore_host empty
+  write_db db:17.1 data big
+  db --receive=/data
+  write_file "$data/uploads/photo" bytes
+  mark complete "${@:2}"
+  db --test
+  assert_status "$1"
+  if (($1 != 0)); then
+    assert_output 'Finish the move without that mount'
+  fi
+}
+
+@test "the test of a move finds the files below a mount whose volume has not moved" {
+  check_arrival 2 "$data"
+  check_arrival 0 "$data" "$big"
+}
+
+@test "the files of an old copy do not keep the data from moving back" {
+  restore_host deployed
+  prune
+  mark old "$data"
+  write_db db:17.1 data big
+  HERD_CALLER=herdc HERD_SECRETS=$FAKE db --dry-run --json
+  assert_status 0
+  refute_output 'would hide'
 }
 
 # --- Versions ---
@@ -224,6 +262,27 @@ END
 
 @test "another service that shares the volume has a version of its own" {
   check 'settings=notes=shared=db,other; name=other deploy db:18.0 data; prune' 'db:17.2 data' ''
+}
+
+# write_sidecar WRITERS: that service is no database.
+write_sidecar() {
+  write_service sidecar "--restart=always ${mount_flag[data]} db:17.1" \
+    "directories() { directory $data 0:0 0750 volume=data shared=$1; }"
+}
+
+@test "the version survives the deployments of a service that stays on the volume" {
+  restore_host deployed
+  write_sidecar db,sidecar
+  name=sidecar db
+  assert_status 0
+  prune
+  write_sidecar sidecar
+  name=sidecar db --allow-data-change=data
+  assert_status 0
+  settings=notes=shared=db,sidecar write_db db:18.0 data
+  db --allow-data-change=data
+  assert_status 2
+  assert_output 'has another major version'
 }
 
 @test "a volume that receives other data has no version" {

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Refusing a new mount below a volume, if it would hide files of that volume.
-import common/lists common/messages docker/containers docker/images docker/volumes host/data host/volume_uses
-import service/container/containers service/container/definition service/container/image service/container/options
-import service/container/settings service/volumes/anonymous_volumes service/volumes/volumes
+import common/lists common/messages docker/containers docker/images docker/volumes host/data host/volume_states
+import host/volume_uses service/container/containers service/container/definition service/container/image
+import service/container/options service/container/settings service/volumes/anonymous_volumes service/volumes/volumes
 
 declare -gA hidden_files=() # the result of find_hidden_files: where those are on the host, by the new mount point
+hides_moved_files=''        # `yes` if they are in the copy of an unfinished move
 
 # list_nested_mounts ARRAY_NAME: fills an associative array with the mount point of the nearest mount above each volume
 # and tmpfs that has one. Configuration files and secrets are meant to replace what is at their paths.
@@ -47,18 +48,24 @@ find_data_storage() {
 find_hidden_files() {
   local target outer storage path
   local -A outers
-  hidden_files=()
+  hidden_files=() hides_moved_files=''
   list_nested_mounts outers
+  ((${#outers[@]} > 0)) || return 0
+  read_volume_states
   for target in "${!outers[@]}"; do
     outer=${outers[$target]}
     ! is_listed "$target" "${allowed_volumes[@]}" || continue
     find_data_storage "$outer" || continue
     storage=$REPLY
+    ! has_state "$storage" old || continue # only a move may use it, which replaces its files
     find_present_directory "$outer" "$storage" || continue
     path=$REPLY${target#"$outer"}
     mount_source "$target"
     if ! is_same_storage "$REPLY" "$path" && has_files_below "$path" && is_new_mount "$target" "$outer" "$storage"; then
       hidden_files[$target]=$path
+      if has_state "$storage" complete; then
+        hides_moved_files=yes
+      fi
     fi
   done
 }
@@ -113,11 +120,22 @@ is_new_mount() {
   mount_source "$target"
   for i in "${!volume_storage[@]}"; do
     if [[ ${volume_storage[i]} == "$REPLY" ]]; then
-      [[ -z ${options[moving]} ]] && is_missing_volume "$i"
+      is_new_volume "$i" "$storage"
       return
     fi
   done
   return 1
+}
+
+# is_new_volume INDEX STORAGE: tests whether the service has not had a volume that is mounted below STORAGE. A move
+# creates all volumes, but fills only those that the service has had.
+is_new_volume() {
+  local inner=${volume_storage[$1]}
+  if has_state "$2" complete; then
+    [[ -n ${volume[$1.is_writable]} ]] && ! has_state "$inner" complete && ! has_files "$inner"
+  else
+    [[ -z ${options[moving]} ]] && is_missing_volume "$1"
+  fi
 }
 
 # Exits if find_hidden_files has found any.
@@ -125,10 +143,14 @@ require_no_hidden_files() {
   local target remedy
   for target in "${!hidden_files[@]}"; do
     mount_source "$target"
-    case $REPLY in
-      '') remedy="If $service does not need them," ;;
-      /*) remedy="Copy them to $REPLY with \`cp -a\`, and then" ;;
-      *) remedy="Copy them to the Docker volume $REPLY with their owners, and then" ;;
+    case $hides_moved_files:$REPLY in
+      yes:*) remedy="Finish the move without that mount, and add it afterwards. If $service does not need them," ;;
+      :) remedy="If $service does not need them," ;;
+      :/*)
+        remedy="Copy them to $REPLY while $service is stopped, with"
+        remedy+=" \`$(quoted cp -aT "${hidden_files[$target]}" "$REPLY")\`, and then"
+        ;;
+      *) remedy="Copy them to the Docker volume $REPLY with their owners while $service is stopped, and then" ;;
     esac
     die "$could_not_run" "the new mount at $target would hide the files that $service has in" \
       "${hidden_files[$target]}; nothing was changed. $remedy use $(quoted "--allow-data-change=$target")"
