@@ -92,6 +92,7 @@ find_job_changes() {
   find_timer_changes
   find_access_drift
   find_transience_changes
+  find_given_up_disks
   if has_given_up_volume; then
     add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
   fi

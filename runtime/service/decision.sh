@@ -106,6 +106,7 @@ decide_for_current() {
   find_network_drift "$id"
   find_firewall_drift
   find_accepted_losses
+  find_given_up_disks
   find_transience_changes
 
   if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then

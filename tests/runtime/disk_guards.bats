@@ -155,6 +155,8 @@ check_unguarded() { # VOLUME
   web --status
   assert_status 0
   : >"$FAKE/mounts"
+  web --dry-run --json "--init-volume=$disk" # herdc runs only the scripts that report a change
+  assert_output "$disk no longer needs its disk"
   web "--init-volume=$disk"
   web --status
   assert_status 0

@@ -177,6 +177,19 @@ record_transient_volumes() {
 
 # --- Guards ---
 
+# Adds the missing disks without a guard to `changes` that --init-volume gives up. Otherwise a deployment would not run
+# this script, and they would stay in the record.
+find_given_up_disks() {
+  local path
+  local -a paths
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    if is_given_up "$path" && find_missing_disk "$path"; then
+      add_change "$path no longer needs its disk"
+    fi
+  done
+}
+
 # data_paths ARRAY_NAME [FIELD]: fills an array with the `data_path` of the volumes, or their FIELD, without duplicates.
 data_paths() {
   local -n found_paths=$1
