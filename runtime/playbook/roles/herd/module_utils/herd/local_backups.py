@@ -24,5 +24,5 @@ def guard_local_backups(run: Run, starting: Container[tuple[str, str]],
         for entry in arriving[:1]:
             yield (f"{entry.workload} would run on {entry.host} without its backups, which are in {path} on {host}. "
                    f'Copy that directory unless they are not needed, and add `previous {{ at = ["{host}:{path}"], '
-                   f'data = "leave" }}` to the volume {entry.name}. Without an edit of the source, add {entry.name} '
-                   "to herd_allow_data_change.")
+                   f'data = "leave" }}` to the volume {entry.name}, as docs/how-to/move-data.md#local-backups shows. '
+                   f"Without an edit of the source, pass `--allow-data-change={entry.name}`.")
