@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # run.sh has the variables
 log "the status, the logs, a restart and a job"
 guide 0 --status
-assert_output 'web1 db: healthy' 'web2 migrate: '
+assert_output 'web1 db: running, health healthy' 'web2 migrate: '
 guide 0 'docker logs'
 assert_output 'ready to accept connections'
 on ops110 docker stop web >/dev/null
