@@ -9,7 +9,8 @@
 #                    app has a writable volume there, and sets one of `init_env`.
 #   data_variable    The variable that moves the data elsewhere.
 #   data_option      The argument that does so, if there is no such variable.
-#   data_defaults    Where the data is without either. MAJOR is the first number of the tag.
+#   data_defaults    Where the data is without either. MAJOR is the first number of the tag, and an entry with `since`
+#                    replaces the earlier ones from that number on.
 #   versions         The variables of the image that identify the format of its data. Two images are compatible if the first
 #                    match of `pattern` is the same in both. A pattern must be valid for POSIX and for RE2. The ledger
 #                    takes the match from the start of the tag, or else the suffix of the tag that matches `in_tag`.
@@ -27,7 +28,7 @@ library/postgres:
   # The Dockerfiles. Their VOLUME is its subdirectory `data` until version 17.
   data_path: /var/lib/postgresql
   data_variable: PGDATA
-  data_defaults: [/var/lib/postgresql/data, /var/lib/postgresql/MAJOR/docker]
+  data_defaults: [/var/lib/postgresql/data, /var/lib/postgresql/MAJOR/docker since 18]
   # The Dockerfiles. PG_VERSION is 17.9-1.pgdg13+1 on Debian 13, earlier with pgdg130, and 17.9 on Alpine. Another C library
   # sorts strings differently, which corrupts indexes: wiki.postgresql.org/wiki/Locale_data_changes.
   versions:

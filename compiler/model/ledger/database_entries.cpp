@@ -8,6 +8,7 @@
 #include "compiler/model/environment.h"
 #include "compiler/model/official_images.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/decimal.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
@@ -125,9 +126,21 @@ class DatabaseEntries {
   }
 
   bool is_default(const std::string& path) const {
-    const auto major = major_version();
-    return std::ranges::any_of(facts_.data_defaults, [&](const std::string& directory) {
-      const auto pattern = replace_all(directory, "MAJOR", major.empty() ? "[0-9]+" : major);
+    const auto major = parse_integer(major_version());
+    if (!major) return may_be_default(path);
+    std::string directory;
+    for (const auto& entry : facts_.data_defaults) {
+      const auto parts = split(entry, " since ");
+      if (parts.size() == 1 || *major >= *parse_integer(parts.back())) directory = parts.front();
+    }
+    return path == replace_all(directory, "MAJOR", major_version());
+  }
+
+  /// Without a version in the tag, only the hosts can be sure.
+  bool may_be_default(const std::string& path) const {
+    return std::ranges::any_of(facts_.data_defaults, [&](const std::string& entry) {
+      const auto directory = split(entry, " since ").front();
+      const auto pattern = replace_all(directory, "MAJOR", "[0-9]+");
       // A directory without a version is the `VOLUME` of the images that use it, so it needs its own mount.
       return Regex(pattern).matches(path) && (pattern != directory || workload_.mounts().contains(path));
     });

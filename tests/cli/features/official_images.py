@@ -160,6 +160,15 @@ service db {{ image = {image}, on = {on}, memory = 1GiB, cpus = 1, {fields} }}
                 for old, new in (None, default), ("/one", "/one/"):
                     self.assert_code(self.plan(source(old), source(new)), 0)
 
+    def test_the_default_directory_of_another_version_is_no_default(self):
+        for tag, target, path in ("17", "", "/17/docker"), ("18", "/data", "/data"):
+            with self.subTest(tag):
+                unset = f'mounts {{ "/var/lib/postgresql{target}" = data }}'
+                moved = f'{unset}, env {{ PGDATA = "/var/lib/postgresql{path}" }}'
+                result = self.plan([f'"postgres:{tag}"', moved], [f'"postgres:{tag}"', unset])
+                self.assert_refused(result)
+                self.assertIn("abandons the existing data", result.err)
+
     def test_a_data_directory_for_each_host(self):
         def source(path, hosts):
             fields = f'{MOUNT}, replication = "independent", env {{ PGDATA = "/data/{path}\\(host.name)" }}'
