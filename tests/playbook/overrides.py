@@ -40,6 +40,12 @@ class Advice(unittest.TestCase):
         self.assertIn("-e herd_allow_data_change=logs,rows",
                       self.refusal("use --allow-data-change=rows", allow_data_change=["logs"]))
 
+    def test_one_variable_takes_over_all_hosts(self):
+        run = Situation({"c": host()}, settings={"selected_hosts": list("abc"), "take_over": ["c"]}).accept(self)
+        refusal = {"rc": 1, "stdout": '{"kind": "host", "claimable": true}\nit is another host'}
+        control.admit(run, [control.TaskResult({**refusal, "item": name}) for name in "ab"])
+        self.assertEqual(re.findall(r"herd_take_over=[\w,]+", "\n".join(run.errors)), ["herd_take_over=a,b,c"])
+
     def test_other_options(self):
         self.assertIn("""-e '{"herd_service_options": {"web": ["--init-volume=a:rows"]}}'""",
                       self.refusal("Mount it, or use --init-volume=a:rows to start web"))

@@ -126,6 +126,7 @@ def admit(run, answers):
                     records[host] = (int(found[1]), found[2].split())
             if "herd:python missing" in lines:
                 lacking_python.append(host)
+    run.errors += overrides.advise_take_over(run.claimable, run.settings)
     if run.errors:
         return {}
 
@@ -154,7 +155,7 @@ def note_absent_host(run, answer, lines):
     else:
         run.errors.append(reason)
         if any(report["claimable"] for report in parse_reports("\n".join(lines))):
-            run.errors.append(f"To claim it for this deployment, pass `-e herd_take_over={host}`.")
+            run.claimable.append(host)
 
 
 # --- accept ---

@@ -43,6 +43,13 @@ def name_variables(line: str, settings: Settings) -> str:
     return DATA_OPTIONS.sub(name_variable, line)
 
 
+def advise_take_over(hosts: list[str], settings: Settings) -> Iterator[str]:
+    """Yields one line for all hosts, for the same reason."""
+    if hosts:
+        names = ",".join(sorted({*settings.take_over, *hosts}))
+        yield f"To claim {', '.join(sorted(hosts))} for this deployment, pass `-e herd_take_over={names}`."
+
+
 def explain_script_options(service: str, error: str) -> Iterator[str]:
     """Yields how to pass each other option that the script of a service advises."""
     for option in dict.fromkeys(OTHER_OPTION.findall(error)):

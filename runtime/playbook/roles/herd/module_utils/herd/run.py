@@ -70,6 +70,7 @@ class Run:
         self.has_checked_ancestry = False
         self.revision = ""  # of this checkout, in Base64
         self.deployed_commit = ""  # if the hosts agree on one
+        self.claimable = []  # the hosts that herd_take_over could claim
         self.is_accepted = False
         self.recorded = []  # the entries of the ledger that the hosts have recorded
         self.possible = []  # those of the containers that may exist besides
