@@ -1,4 +1,5 @@
 """Tests that `herdc deploy` and the playbook protect the data that the hosts' record does not show."""
+import hashlib
 import json
 import re
 import shutil
@@ -69,6 +70,42 @@ class Containers(Database):
             self.assertIn('previous { at = ["ops1:/srv/rows"], data = "leave" }', advice)
         self.edit(MOVE, self.with_first_block(advice))
         self.assert_accepted()
+
+    def test_a_rename_by_scripts_and_a_revert(self):
+        shutil.copy(self.disk("ops1") / "running/db", self.disk("ops2") / "running/store")
+        self.add_reports("ops2", "probe", {**MOUNT, "service": "store"})
+        self.assertEqual(self.playbook().check(), "")  # db is running, so the deployment changes nothing for it
+        self.deploy("--dry-run")
+
+        (self.disk("ops1") / "stopped/db").write_text("yes")
+        for advice in self.first_advice():
+            self.assertIn("run on ops2", advice)
+        self.edit(MOVE, self.with_first_block(advice))
+        self.assert_accepted()
+
+    def test_a_service_that_runs_on_its_recorded_copy_is_not_sent_to_the_other_one(self):
+        self.start_by_script()
+        for advice in self.first_advice():
+            self.assertNotIn("run on ops2", advice)
+            self.assertIn('previous { at = ["ops2:/srv/rows"], data = "leave" }', advice)
+        self.edit(self.with_first_block(advice))
+        self.assert_accepted()
+
+    def test_a_container_that_an_earlier_herdc_has_left(self):
+        self.add_reports("ops1", "probe", MOUNT)
+        self.edit(MOVE, self.with_first_block('previous { at = ["ops1:/srv/rows"], data = "leave" }'))
+        self.deploy()
+        for record in self.state.glob("hosts/*/record"):
+            header, *lines = record.read_text().splitlines(keepends=True)
+            body = "".join(line for line in lines if not line.endswith("\tpossible\n"))
+            self.assertNotEqual(body, "".join(lines))
+            record.write_text(f"{header.rpartition(' ')[0]} {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+        self.assertEqual(self.playbook().check(), "")
+        self.deploy("--dry-run")
+
+        (self.disk("ops2") / "stopped/db").write_text("yes")  # as after a move back by scripts
+        self.assertIn("HERD7036", self.deploy(code=1).err)
+        self.assertIn("which is in /srv/rows on ops1", self.playbook().check())
 
     def test_another_deployment_does_not_excuse_it(self):
         self.start_by_script()
@@ -159,6 +196,25 @@ class NewHosts(Database):
     def test_after_the_playbook(self):
         self.assertEqual(self.playbook().run(), "")
         self.assert_guarded()
+
+    def forget_copy(self):
+        """Leaves what an earlier herdc has kept on this machine."""
+        [copy] = self.state.glob("local/herdc/deployments/*/record")
+        copy.unlink()
+
+    def test_after_an_earlier_herdc(self):
+        self.deploy()
+        self.forget_copy()
+        self.edit(*self.EDITS)
+        self.assertIn("db would start on ops3 without its data on ops1", self.deploy(code=1).err)
+        self.deploy("--allow-data-change", "rows")
+
+    def test_a_failure_of_an_earlier_herdc_is_no_evidence(self):
+        self.answer("update", status=1)
+        self.deploy(code=1)
+        self.forget_copy()
+        self.edit(*self.EDITS)
+        self.deploy()
 
     def test_the_first_advice_moves_the_data(self):
         self.deploy()

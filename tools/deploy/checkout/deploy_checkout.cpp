@@ -51,7 +51,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .entry = entry,
                         .builds = given.builds,
                         .on_recorded = store_locally,
-                        .own_record = local.record(),
+                        .own_record = find_own_record(checkout, local),
                         .keep_record = keep_record,
                         .on_ended = given.on_ended,
                         .check_ancestry = check,

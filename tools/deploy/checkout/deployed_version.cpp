@@ -6,6 +6,7 @@
 #include "compiler/support/platform/git.h"
 #include "tools/deploy/checkout/ancestry.h"
 #include "tools/deploy/checkout/earlier_version.h"
+#include "tools/deploy/planner/record.h"
 #include "tools/plan/preview.h"
 
 namespace herdc::deploy {
@@ -45,15 +46,21 @@ std::string running_commit(const std::optional<HistoryEntry>& entry, const Deplo
   return find_deployed_commit(root, deployed.revisions, environment);
 }
 
+/// Compiles the deployed `files` with the entry and the choices of `sources`.
+Result<pipeline::Compilation> compile_again(const FileSystem& files, const Sources& sources,
+                                            const Checkout& checkout) {
+  return compile_deployed({.project = files,
+                           .standard = pipeline::standard_library(),
+                           .entry = sources.entry,
+                           .choices = sources.choices,
+                           .limits = checkout.settings().compile.limits});
+}
+
 /// Runs the checks against the deployed `files`, which were compiled with the entry and choices of `sources`.
 Result<std::vector<Finding>> compare_with(const FileSystem& files, const Sources& sources,
                                           const NewVersion& next) {
   const auto& target = next.target;
-  auto old = compile_deployed({.project = files,
-                               .standard = pipeline::standard_library(),
-                               .entry = sources.entry,
-                               .choices = sources.choices,
-                               .limits = next.checkout.settings().compile.limits});
+  auto old = compile_again(files, sources, next.checkout);
   if (!old) return Failure{"the deployed version does not compile: " + old.failure().message};
   const auto cluster = std::ranges::find(old->clusters, target.cluster.tree.name,
                                          [](const auto& one) { return one.tree.name; });
@@ -112,6 +119,24 @@ std::vector<Finding> check_change(const NewVersion& next, const DeployedVersion&
     std::erase_if(*findings, std::mem_fn(&Finding::is_error));
   }
   return std::move(*findings);
+}
+
+std::string find_own_record(const Checkout& checkout, const LocalHistory& local) {
+  if (auto record = local.record(); !record.empty()) return record;
+  auto entries = local.entries();
+  std::erase_if(entries, [](const auto& entry) { return entry.is_partial || !entry.has_succeeded(); });
+  const auto* last = last_deployment(entries);
+  if (last == nullptr) return "";
+  const auto copy = local.sources(*last);
+  if (!copy) return "";
+  const auto files = open_sources(copy->sources);
+  const auto old = compile_again(*files, copy->sources, checkout);
+  if (!old) return "";
+  for (const auto& cluster : old->clusters) {
+    if (cluster.tree.name != checkout.cluster().tree.name) continue;
+    return write_record({.serial = 1, .ledger = ledger::ledger_of(cluster.model)});
+  }
+  return "";
 }
 
 }  // namespace herdc::deploy

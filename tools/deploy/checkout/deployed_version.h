@@ -25,4 +25,8 @@ struct NewVersion {
 std::vector<Finding> check_change(const NewVersion& next, const DeployedVersion& deployed,
                                   const LocalHistory& local, Environment& environment);
 
+/// Returns this machine's copy of the deployment record, or "". An earlier herdc has kept only the sources of
+/// its deployments, so the last complete one then stands in for it.
+std::string find_own_record(const Checkout& checkout, const LocalHistory& local);
+
 }  // namespace herdc::deploy

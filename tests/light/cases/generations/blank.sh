@@ -6,7 +6,7 @@ replace_hosts() {
     rm -rf --one-file-system "${disks:?}/$host" "$disks/$host-root"
     power_on "$host"
   done
-  rm -f "$home"/.local/state/herdc/deployments/*/record # as on another workstation
+  rm -rf "$home/.local/state/herdc/deployments" # as on another workstation
 }
 add_data 5
 expected_rows=$(rows)

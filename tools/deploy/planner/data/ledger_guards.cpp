@@ -40,6 +40,43 @@ bool is_blank(const Draft& draft, const std::string& host, const std::string& se
          std::ranges::count(new_hosts_of(draft, service), host) > 0;
 }
 
+/// Returns whether this deployment starts a service on a host where it is not running.
+bool is_starting(const Draft& draft, const std::string& name) {
+  const auto* service = draft.scope.cluster.find_service(name);
+  if (service == nullptr || service->job) return false;
+  return std::ranges::any_of(hosts_with<UpdateService>(draft, name), [&](const auto& host) {
+    const auto* line = draft.find<ServiceReport>(host, name);
+    return line == nullptr || !line->running;
+  });
+}
+
+/// Returns `data` as that of the deployed service which starts with its volume, if only the scripts have
+/// known the name of its own service.
+Entry with_declared_owner(Entry data, const Draft& draft) {
+  const auto &recorded = draft.record.ledger, &next = draft.scope.cluster.ledger;
+  if (ledger::find_workload(recorded, data.workload) != nullptr ||
+      ledger::find_workload(next, data.workload) != nullptr) {
+    return data;
+  }
+  const auto mount = std::ranges::find_if(next, [&](const Entry& one) {
+    return one.kind == Kind::data && one.name == data.name &&
+           ledger::find_workload(recorded, one.workload) != nullptr && is_starting(draft, one.workload);
+  });
+  if (mount != next.end()) {
+    data.workload = mount->workload;
+    data.subject = mount->subject;
+  }
+  return data;
+}
+
+/// Returns whether a deployment has left data behind, and its service keeps running without it. The records
+/// of an earlier herdc have no other trace of the containers that were not pruned.
+bool stays_behind(const Entry& data, const Draft& draft) {
+  const auto leave =
+      ledger::previous_entry({data.name, model::Relocation::Action::leave, {}}, data.location());
+  return ledger::has_previous(draft.record.ledger, leave) && !is_starting(draft, data.workload);
+}
+
 /// Returns the entries of the containers with data whose services the record does not have on that host, as
 /// after a run of their scripts by hand, or a swap of two addresses.
 ledger::Ledger unrecorded_entries(const Draft& draft) {
@@ -58,12 +95,14 @@ ledger::Ledger unrecorded_entries(const Draft& draft) {
       if (ledger::runs_on(next, service, host)) continue;  // its script compares the mounts
       for (const auto& volume : container->volumes) {
         const auto* mount = draft.find<MountReport>(host, volume);
-        entries.insert({.workload = service,
-                        .kind = Kind::data,
-                        .subject = mount == nullptr ? volume : mount->target,
-                        .host = host,
-                        .value = mount == nullptr ? volume : mount->storage,
-                        .name = volume});
+        const auto data = with_declared_owner({.workload = service,
+                                               .kind = Kind::data,
+                                               .subject = mount == nullptr ? volume : mount->target,
+                                               .host = host,
+                                               .value = mount == nullptr ? volume : mount->storage,
+                                               .name = volume},
+                                              draft);
+        if (!stays_behind(data, draft)) entries.insert(data);
       }
     }
   }
@@ -90,7 +129,7 @@ ledger::Ledger deployed_ledger(const Draft& draft) {
 bool is_only_reported(const Entry& data, const Draft& draft) {
   const auto& record = draft.record;
   const auto is_same = [&](const Entry& one) {
-    return one.is_data() && one.host == data.host && one.name == data.name;
+    return one.is_data() && one.name == data.name && one.location() == data.location();
   };
   return record.serial > 0 && !record.is_remembered && std::ranges::none_of(record.ledger, is_same);
 }
@@ -110,12 +149,13 @@ std::map<model::DataLocation, std::string> find_obstacles(const std::vector<Conf
     const auto& [lost, expected, actual] = conflict;
     if (!lost.is_data() || lost.is_on_scheduler() || actual == nullptr) continue;
     const auto* identity = draft.find<IdentityReport>(lost.host);
-    if (has_recorded_rival(conflict, deployed, draft)) {
+    // If the service runs on its recorded copy, nothing suggests that the other one is newer.
+    if (has_recorded_rival(conflict, deployed, draft) && is_starting(draft, expected.workload)) {
       const model::Relocation leave{actual->name, model::Relocation::Action::leave, {actual->location()}};
       obstacles[lost.location()] = fmt::format(
           "`{0}` was started on {1} without a deployment, so its data there may be the newest; to keep that, "
-          "let it run on {1}, and add `{2}` to volume `{3}`",
-          expected.workload, lost.host, leave.text(), actual->name);
+          "let it run on {1} with its data in `{2}`, and add `{3}` to volume `{4}`",
+          expected.workload, lost.host, lost.value, leave.text(), actual->name);
     } else if (!deployed.contains(*actual) && draft.scope.hosts.contains(lost.host) && identity != nullptr &&
                !identity->record.empty() &&
                draft.find<ContainerReport>(lost.host, lost.workload) == nullptr &&

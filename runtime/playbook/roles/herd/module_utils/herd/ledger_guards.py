@@ -70,6 +70,9 @@ class Guards:
                            if report["service" if report["kind"] == "container" else "image"]]
         self.running = {(service, host) for service, host, _ in self.containers}
         self.starting = store.pending - self.running
+        # The services that this run starts on a host where they are not running.
+        self.stopped = {step.name for step in run.steps
+                        if step.resource.kind == "service" and not step.resource.job and not step.report["running"]}
         self.blank = {(service, host) for service, host in self.starting if self.is_blank(service, host)}
         self.unrecorded = set(self.list_unrecorded_data(recorded))
         # A blank host has no copy that could make up for one that leaves. Its data is lost, unless it turns up on
@@ -101,7 +104,18 @@ class Guards:
                 yield Entry(service, "host", host=host)
                 if (service, host) not in self.after.placements:  # otherwise, its script compares the mounts
                     target, storage = self.mounts.get((host, volume), (volume, volume))
-                    yield Entry(service, "data", target, host, storage, volume)
+                    data = self.with_declared_owner(Entry(service, "data", target, host, storage, volume))
+                    # The records of an earlier herdc have no other trace of the containers that were not pruned.
+                    if ("leave", data.location) not in recorded.previous or data.workload in self.stopped:
+                        yield data
+
+    def with_declared_owner(self, data: Entry) -> Entry:
+        """Gives data to the deployed service that starts with its volume, if only the scripts have known its name."""
+        if data.workload not in self.known and data.workload not in self.after.workloads:
+            for mount in self.after.of_kind("data"):
+                if mount.name == data.name and mount.workload in self.known and mount.workload in self.stopped:
+                    return data._replace(workload=mount.workload, subject=mount.subject)
+        return data
 
     # --- Conflicts ---
 
@@ -147,9 +161,10 @@ class Guards:
 
         is_between_hosts = actual and not actual.site and not lost.site and lost.host in self.run.cluster.machines
         if actual and lost in self.unrecorded and actual in self.before:
-            advice += (f"It was started there without a deployment, so that data may be the newest. To keep it, let "
-                       f"{expected.workload} run on {lost.host}, and add `previous {{ at = [\"{actual.location}\"], "
-                       f"data = \"leave\" }}` to the volume {actual.name}. ")
+            if expected.workload in self.stopped:  # otherwise, nothing suggests that this copy is the newer one
+                advice += (f"It was started there without a deployment, so that data may be the newest. To keep it, "
+                           f"let {expected.workload} run on {lost.host} with its data in {lost.value}, and add "
+                           f'`previous {{ at = ["{actual.location}"], data = "leave" }}` to the volume {actual.name}. ')
         elif is_between_hosts and lost.kind == "data" and expected.workload not in self.after.survivors:
             first = (f"first deploy {expected.workload} to {lost.host} with that data again, because a move needs its "
                      "container. Then repeat this change, " if self.lacks_container(lost) else "")
