@@ -59,7 +59,8 @@ claim              service     /var/lib/herd/owners/<deployment>/services/<servi
 agent_claim        agent       /var/lib/herd/owners/<deployment>/services/agent:        Exists if the host is an agent of the deployment.
 kept_stopped       service     /var/lib/herd/owners/<deployment>/kept-stopped/<service> Exists while a service must stay stopped.
 completed          service     /var/lib/herd/owners/<deployment>/completed/<service>    The container of a service that has completed, and when it ended.
-data_versions      service     /var/lib/herd/owners/<deployment>/versions/<service>     The version of the database that has written the data of a service.
+data_versions      data        /var/lib/herd/owners/<deployment>/versions/<service>     The version of a database, until its volumes have a record of their use.
+volume_uses        data        /var/lib/herd/owners/<deployment>/uses/                  For each volume, the version of the database that has written it, and the paths that other mounts hide.
 volumes            data        /var/lib/herd/owners/<deployment>/volumes/<service>      The directories and Docker volumes that a service has written to.
 transient_volumes  data        /var/lib/herd/owners/<deployment>/transient/<service>    The volumes that were `transient` when a service last had them.
 anonymous_volumes  data        /var/lib/herd/owners/<deployment>/anonymous/<service>    The anonymous volumes of a service.
@@ -111,6 +112,7 @@ proxy_lists        service     /var/lib/herd/data/<service>/{drained,held}      
 known_volumes      data        /var/lib/herd/volumes/<service>                          The data directories that this host has seen.
 disk_markers       data        /var/lib/herd/volumes/.disks/                            The markers of the disks that are mounted at a data directory.
 guards             data        /var/lib/herd/volumes/.guards/                           The directories that have ever had a guard.
+unguarded_disks    data        /var/lib/herd/volumes/.mounts/                           The mount point of the disk of each directory that cannot have a guard.
 unowned_volumes    data        /var/lib/herd/volumes/.unowned                           The volumes that still need their owner.
 volume_marker      data        <directory>/.<volume>.herd-volume                        The owner of the data directory next to it.
 disk_label         data        <directory>/.herd-volume{,.<key>}                        The copy of a disk's marker, and the guards that detect a missing disk.

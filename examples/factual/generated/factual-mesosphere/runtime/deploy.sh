@@ -49,15 +49,33 @@ compare_disks() {
   done
 }
 
-# GRUB adds quotes and backslashes, so the comparison ignores them.
-compare_kernel_arguments() {
-  local present argument
-  local -a declared
-  eval "declared=($grub_args)"
+# has_argument ARGUMENT: GRUB adds quotes and backslashes, so the comparison ignores them.
+has_argument() {
+  local present
   present=" $(<"$root/proc/cmdline") "
+  [[ ${present//[\"\\]/} == *" ${1//\\/} "* ]]
+}
+
+# Prints the `grub_args` of the installation, which tell the user's arguments from those of the system.
+print_installed_arguments() (
+  GRUB_CMDLINE_LINUX=''
+  # shellcheck source=/dev/null # written by install_grub
+  source "$root/etc/default/grub.d/herd.cfg" 2>/dev/null || true
+  echo "$GRUB_CMDLINE_LINUX"
+)
+
+compare_kernel_arguments() {
+  local argument
+  local -a declared installed
+  eval "declared=($grub_args) installed=($(print_installed_arguments))"
   for argument in "${declared[@]}"; do
-    if [[ ${present//[\"\\]/} != *" ${argument//\\/} "* ]]; then
+    if ! has_argument "$argument"; then
       echo "the kernel lacks the argument $argument; only an installation adds it"
+    fi
+  done
+  for argument in "${installed[@]}"; do
+    if has_argument "$argument" && ! grep -qxF -- "$argument" < <(printf '%s\n' "${declared[@]}"); then
+      echo "the kernel has the argument $argument, which is not in \`kernel_args\`; only an installation removes it"
     fi
   done
 }
@@ -1260,10 +1278,10 @@ digest_secrets() {
   done
 }
 
-# find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for
-# one of the services, or for any other that this deployment runs here.
+# find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy: for one of
+# the services, for any other that this deployment runs here, or for its agent and the apps on that.
 find_secrets() {
-  local name service
+  local name service copy
   local -a names
   IFS=, read -r -a names <<<"$1"
   for name in "${names[@]}"; do
@@ -1271,6 +1289,11 @@ find_secrets() {
       service=${service##*/}
       if [[ -e ${path_of[secrets]/<service>/$service}/$name ||
         -e ${path_of['env-secrets']/<service>/$service}/$name ]]; then
+        echo "$name" >&"$report_fd"
+      fi
+    done
+    for copy in "${path_of[agent]}"{,/apps/*}/{env-secrets,secrets}/"$name"; do
+      if [[ -e $copy ]]; then
         echo "$name" >&"$report_fd"
       fi
     done
@@ -1456,6 +1479,16 @@ add_users() {
       user_ids+=("$id")
     fi
   done
+}
+
+# set_aside STORAGE: empties a volume for restore.yml of the playbook, and reports where its files are now.
+set_aside() {
+  require_inventory
+  require_no_writer "$1"
+  has_files "$1" || return 0
+  set_files_aside "$1"
+  report_list notes "keeps the files that were in $1 before its restore in $REPLY"
+  print_report volume "$1"
 }
 
 # require_restored STORAGE: reports the files and bytes of a volume whose restore job has succeeded. Exits without any.
@@ -2884,6 +2917,7 @@ declare -gA operations=(
   ['send_volume']='shared send_volume'
   ['receive_volume']='shared receive_volume'
   ['freeze_volumes']='exclusive freeze_volumes'
+  ['set_aside']='exclusive set_aside'
   ['require_restored']='exclusive require_restored'
   ['seal_volumes']='exclusive seal_volumes'
   ['leave_volumes']='exclusive leave_volumes'

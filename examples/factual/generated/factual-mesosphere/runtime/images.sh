@@ -505,6 +505,8 @@ print_build() {
 # Listing the files of a build context that its ignore file admits. This selects the same files as herdc, which has
 # translated the ignore file to `ignore_rules`. A rule is identified by its index in that array.
 
+declare -gA omitted_paths=() # further files and directories that list_context leaves out
+
 # The results of list_context. Each path starts with `./`.
 context_paths=()   # everything that is not ignored
 context_files=()   # the regular files among them
@@ -527,7 +529,7 @@ list_context() {
     next=$((next + ${#batch[@]}))
     while IFS= read -rd '' matches && read -rd '' type && read -rd '' permissions &&
       IFS= read -rd '' path && IFS= read -rd '' target; do
-      if is_always_excluded "$path" "$type"; then
+      if [[ -n ${omitted_paths[$path]-} ]] || is_always_excluded "$path" "$type"; then
         continue
       fi
 

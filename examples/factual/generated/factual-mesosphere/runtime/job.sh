@@ -514,6 +514,7 @@ has_new_inputs='' # set by decide_job if a secret or a configuration file has ch
 check_job_volumes() {
   check_declared_volumes
   if ! has_deployed_mounts; then
+    find_hidden_files
     find_unmounted_data
   fi
 }
@@ -593,6 +594,7 @@ find_job_changes() {
   find_timer_changes
   find_access_drift
   find_transience_changes
+  find_given_up_disks
   if has_given_up_volume; then
     add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
   fi

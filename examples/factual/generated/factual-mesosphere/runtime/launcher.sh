@@ -15,8 +15,16 @@ def parse_record: [strings | fromjson? | objects][0] // {};
 # Names the members of a record after the variables of state.sh.
 def record_variables: {owner, recorded_digest: .digest, recorded_count: .instances, recorded_excuses: .excuses};
 
-# Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
-def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
+# Converts a time, in seconds or as a UTC date, to seconds.
+def seconds: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end;
+
+# Tests whether a time is in the minute for which a crash counts against an app.
+def is_recent: now - seconds | fabs < 60;
+
+# Tests whether a task that has started at this time, after $exits crashes, is likely to crash again. $lifetime is the
+# duration of its previous run in seconds, which it must outlast clearly.
+def may_crash_again($exits; $lifetime):
+  $exits >= 2 and $lifetime < (if $exits == 2 then 300 else 1800 end) and now - seconds < 2 * $lifetime;
 
 # Turns the description of a changed field into a line of $work/changes; see state.sh. The field may select an image if
 # its path or its values mention one, because a value can be a list of objects.
@@ -127,6 +135,7 @@ END_OF_RUNTIME_FILE
 #   engine_restore      Submits it, and waits.
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.
+# engine_data_in_other_namespaces is for elsewhere.sh, if the engine has namespaces.
 # An engine leaves out the hooks that only its unsupported options or kinds need.
 
 engine_name='' # such as `marathon`
@@ -157,6 +166,8 @@ provide_hooks() {
     hooks[${hook#engine_}]=$hook
   done
 }
+
+has_hook() { [[ -n ${hooks[$1]-} ]]; }
 
 # engine HOOK [ARG...]: calls the engine's function engine_HOOK.
 engine() { "${hooks[$1]}" "${@:2}"; }
@@ -211,6 +222,12 @@ make_work_directory() {
   umask 077
   work=$(mktemp -d -p /dev/shm 2>/dev/null || mktemp -d) || abort "$could_not_run" "cannot create a temporary directory"
   : >"$work/error"
+}
+
+# use_work_subdirectory NAME: keeps a subshell from overwriting the files of its parent.
+use_work_subdirectory() {
+  mkdir -p -- "$work/$1" || abort_unwritable
+  work=$work/$1
 }
 
 # add_stream PID|-GROUP
@@ -581,6 +598,7 @@ causes=''               # the reasons why tasks are pending
 last_run='' next_run='' # of a job
 summary=''              # of an app, as are the following
 crashes=''              # a word for each exit of a task of the live version, until its replacement has run for a minute
+keeps_crashing=''       # `yes` if a task has crashed repeatedly, and has not outlasted its earlier runs yet
 updated=0               # the number of healthy tasks of the live version
 hosts=''                # the host of each running task
 
@@ -590,7 +608,7 @@ reset_state() {
   health='' failures='' causes='' last_run='' next_run='' summary=''
 }
 
-reset_health() { crashes='' failures='' hosts='' updated=0 health=absent; }
+reset_health() { crashes='' keeps_crashing='' failures='' hosts='' updated=0 health=absent; }
 
 # load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
 # Exits unless those that are used in arithmetic are numbers.
@@ -845,126 +863,6 @@ destroy_instances() {
   done 4<"$work/instances"
 }
 
-# ==== launcher/health.sh ==============================================================================================
-# Health, waiting for an app, and rolling it back.
-
-find_health() {
-  reset_health
-  forget_instances
-  [[ -n $exists ]] || return 0
-  engine health
-  [[ $kind == app ]] || return 0
-
-  read_instances
-  if [[ -n $crashes ]]; then
-    set_summary "$summary, crashed recently"
-  fi
-  if [[ -n $crashes$lost ]]; then
-    set_health unhealthy
-  fi
-}
-
-# Adds the reasons for a bad health, and the risks of a good one.
-explain_status() {
-  local unused
-  if [[ $health == @(failed|unhealthy|starting) ]]; then
-    if [[ $kind == app ]]; then
-      engine explain
-    fi
-    set_notes "$lost"$'\n'"$failures"$'\n'"$causes"
-  fi
-  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then
-    set_summary "$summary, all on ${hosts%% *}"
-  fi
-  unused=$(grep -c ' unused ' "$work/instances") || return 0
-  set_summary "$summary, $unused stopped with data"
-}
-
-# Prepares the previous version, or sets `blocker`.
-prepare_rollback() {
-  set_blocker ''
-  set_declared '' "$declared_count" # the source of the previous version is unknown
-  : >"$work/changes"
-  choose_count
-  engine previous
-}
-
-# give_up WHAT: exits with the causes that the scheduler knows, after rolling back a version that has never been
-# healthy. The status is 3 if tasks are merely pending.
-give_up() {
-  local code=$waiting
-  engine explain
-  if [[ -n $failures$crashes || $method == 'roll back' ]]; then
-    code=$failed
-  fi
-  record_error "$id $1${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
-  [[ $kind == app ]] || exit "$code"
-
-  engine abandon
-  ! is_among "${without_rollback[@]}" && [[ $method != @(add|restart|roll back) ]] || exit "$code"
-  if [[ $method != replace ]] && engine was_healthy; then
-    exit "$code"
-  fi
-
-  switch_to_rollback
-  if [[ ! -s $work/instances ]]; then
-    restore_count # with fewer instances than volumes, the scheduler could choose a new, empty one
-  fi
-  prepare_rollback
-  [[ -z $blocker ]] || abort "$code" "$id is not rolled back: $blocker"
-
-  set_method 'roll back'
-  set_health ''
-  forget_drift
-  start_rollback_deadline
-  guard_data
-  announce
-  engine restore
-  abort "$failed" "$id was rolled back to its last healthy version"
-}
-
-# await_healthy COMMAND...: waits until the app is healthy, and a new version has stayed so. COMMAND rereads its state,
-# and exits if the deployment failed. Gives up after two crashes, or at the deadline, which each further healthy task
-# extends.
-await_healthy() {
-  local logged='' healthy_since='' monitor=0 most_updated=0 crash earlier_crashes=''
-  local -A seen=()
-  if [[ $method == @(add|replace|restart) ]]; then
-    monitor=${given[monitor]}
-  fi
-
-  while :; do
-    "$@"
-    mark_existing
-    set_causes ''
-    find_health
-    [[ -z $lost ]] || abort "$failed" "$id: $lost"
-    for crash in $crashes; do
-      seen[$crash]=yes
-    done
-    if ((updated > most_updated)); then
-      most_updated=$updated
-      start_deadline "$wait_seconds"
-    fi
-
-    if [[ $health == healthy ]]; then
-      ((SECONDS - ${healthy_since:=$SECONDS} < monitor)) || break
-    else
-      healthy_since=''
-      ((${#seen[@]} - ${earlier_crashes:-${#seen[@]}} < 2)) || give_up 'keeps crashing'
-      ((SECONDS < deadline)) || give_up "is not healthy after $wait_seconds seconds"
-      engine explain
-      if [[ $summary$failures$causes != "$logged" ]]; then
-        log "$summary$(print_lines '; ' <<<"$failures"$'\n'"$causes" | tr -d '\n')"
-      fi
-      logged=$summary$failures$causes
-    fi
-    : "${earlier_crashes:=${#seen[@]}}" # those of the first poll do not count
-    sleep 1
-  done
-  log "healthy ($summary)"
-}
-
 # ==== launcher/mounts.sh ==============================================================================================
 # Refusing a definition that would take an app away from its data. The live and the desired mounts become two ledgers,
 # like those of compiler/model/ledger/entries.cpp, and the rule of the ledger compares them.
@@ -1148,6 +1046,178 @@ describe_lost_data() {
     " or use $(quoted "--allow-data-change=$REPLY")."
 }
 
+# ==== launcher/elsewhere.sh ===========================================================================================
+# Refusing the first launch of an app whose data is on another scheduler, or in another namespace. `herdc deploy` knows
+# that from the deployment record, but a launcher has to ask the schedulers.
+
+# Exits if the current app is new here, and has data elsewhere that nothing gives up. A dry run reports that instead.
+guard_first_launch() {
+  local found volume place
+  [[ -z $is_run_by_herdc && $kind == app && -z $exists ]] && declares_data || return 0
+  found=$(list_data_elsewhere) || exit
+  [[ -n $found ]] || return 0
+  IFS=$'\t' read -r volume place <<<"$found"
+  refuse_launch "it would run without its data in volume $volume, which remains $place. If you copy the data \
+yourself, or it is not needed, use $(quoted "--allow-data-change=$volume"), or add the \`previous\` block that \
+\`herdc plan\` prints."
+}
+
+# Prints VOLUME and a description of its place, separated by a tab, for each such volume of the current app.
+list_data_elsewhere() {
+  local other script
+  if has_hook data_in_other_namespaces; then
+    engine data_in_other_namespaces
+  fi
+  for other in "${schedulers[@]%% *}"; do
+    if [[ $other != "$scheduler" ]]; then
+      HERD_MARATHON='' NOMAD_ADDR='' ask_launcher "$directory/launch.sh" "--scheduler=$other" # those name this one
+    fi
+  done
+  for script in "$generated_directory"/*/launch.sh; do
+    if [[ $script != "$directory/launch.sh" ]] && grep -qs '^declare -A data_mounts=' "$script"; then
+      ask_launcher "$script"
+    fi
+  done
+}
+
+# ask_launcher SCRIPT [OPTION]: does the same for the schedulers of a launcher. One that does not answer is no evidence
+# of data: it may not be deployed yet, or this machine may have no login for it.
+ask_launcher() {
+  local script=$1 answer
+  answer=$(HERD_NO_RETRY=yes "$BASH" "$script" "${@:2}" --dry-run --json "--remove=$name" \
+    "${changeable_volumes[@]/#/--allow-data-change=}" 2>/dev/null </dev/null) ||
+    print_error "cannot tell whether $name has data on another scheduler; see why with" \
+      "\`$(quoted "${script#"$generated_directory"/}" "${@:2}" --dry-run)\`"
+  jq -r '"\(.needed_volumes[]?)\ton \(.scheduler)"' <<<"$answer"
+}
+
+# ==== launcher/health.sh ==============================================================================================
+# Health, waiting for an app, and rolling it back.
+
+find_health() {
+  reset_health
+  forget_instances
+  [[ -n $exists ]] || return 0
+  engine health
+  [[ $kind == app ]] || return 0
+
+  read_instances
+  if [[ -n $crashes ]]; then
+    set_summary "$summary, crashed recently"
+  elif [[ -n $keeps_crashing ]] && is_read_only; then # a launch cannot wait until that is disproved
+    set_summary "$summary, keeps crashing"
+    set_health unhealthy
+  fi
+  if [[ -n $crashes$lost ]]; then
+    set_health unhealthy
+  fi
+}
+
+# Adds the reasons for a bad health, and the risks of a good one.
+explain_status() {
+  local unused restart
+  if [[ $health == @(failed|unhealthy|starting) ]]; then
+    if [[ $kind == app ]]; then
+      engine explain
+    fi
+    set_notes "$lost"$'\n'"$failures"$'\n'"$causes"
+    if [[ -n $keeps_crashing ]]; then
+      restart=$(advice "$(quoted "--restart=$name")" "herdc restart $(quoted "$name")")
+      set_notes "$notes"$'\n'"if the cause of the crashes is gone, \`$restart\` starts new tasks, which have none"
+    fi
+  fi
+  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then
+    set_summary "$summary, all on ${hosts%% *}"
+  fi
+  unused=$(grep -c ' unused ' "$work/instances") || return 0
+  set_summary "$summary, $unused stopped with data"
+}
+
+# Prepares the previous version, or sets `blocker`.
+prepare_rollback() {
+  set_blocker ''
+  set_declared '' "$declared_count" # the source of the previous version is unknown
+  : >"$work/changes"
+  choose_count
+  engine previous
+}
+
+# give_up WHAT: exits with the causes that the scheduler knows, after rolling back a version that has never been
+# healthy. The status is 3 if tasks are merely pending.
+give_up() {
+  local code=$waiting
+  engine explain
+  if [[ -n $failures$crashes || $method == 'roll back' ]]; then
+    code=$failed
+  fi
+  record_error "$id $1${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
+  [[ $kind == app ]] || exit "$code"
+
+  engine abandon
+  ! is_among "${without_rollback[@]}" && [[ $method != @(add|restart|roll back) ]] || exit "$code"
+  if [[ $method != replace ]] && engine was_healthy; then
+    exit "$code"
+  fi
+
+  switch_to_rollback
+  if [[ ! -s $work/instances ]]; then
+    restore_count # with fewer instances than volumes, the scheduler could choose a new, empty one
+  fi
+  prepare_rollback
+  [[ -z $blocker ]] || abort "$code" "$id is not rolled back: $blocker"
+
+  set_method 'roll back'
+  set_health ''
+  forget_drift
+  start_rollback_deadline
+  guard_data
+  announce
+  engine restore
+  abort "$failed" "$id was rolled back to its last healthy version"
+}
+
+# await_healthy COMMAND...: waits until the app is healthy, and a new version has stayed so. COMMAND rereads its state,
+# and exits if the deployment failed. Gives up after two crashes, or at the deadline, which each further healthy task
+# extends.
+await_healthy() {
+  local logged='' healthy_since='' monitor=0 most_updated=0 crash earlier_crashes=''
+  local -A seen=()
+  if [[ $method == @(add|replace|restart) ]]; then
+    monitor=${given[monitor]}
+  fi
+
+  while :; do
+    "$@"
+    mark_existing
+    set_causes ''
+    find_health
+    [[ -z $lost ]] || abort "$failed" "$id: $lost"
+    for crash in $crashes; do
+      seen[$crash]=yes
+    done
+    if ((updated > most_updated)); then
+      most_updated=$updated
+      start_deadline "$wait_seconds"
+    fi
+
+    if [[ $health == healthy ]]; then
+      ((SECONDS - ${healthy_since:=$SECONDS} < monitor)) || break
+    else
+      healthy_since=''
+      ((${#seen[@]} - ${earlier_crashes:-${#seen[@]}} < 2)) || give_up 'keeps crashing'
+      ((SECONDS < deadline)) || give_up "is not healthy after $wait_seconds seconds"
+      engine explain
+      if [[ $summary$failures$causes != "$logged" ]]; then
+        log "$summary$(print_lines '; ' <<<"$failures"$'\n'"$causes" | tr -d '\n')"
+      fi
+      logged=$summary$failures$causes
+    fi
+    : "${earlier_crashes:=${#seen[@]}}" # those of the first poll do not count
+    sleep 1
+  done
+  log "healthy ($summary)"
+}
+
 # ==== launcher/owners.sh ==============================================================================================
 # Whether an app or a job belongs to this deployment.
 
@@ -1288,6 +1358,7 @@ command_launch() {
     start_deadline 120 # an app that is neither changed nor being deployed has no image to pull
   fi
 
+  guard_first_launch
   guard_mounts
   guard_data
   announce
@@ -1376,7 +1447,9 @@ set_reason() { reason=$1; }
 await_leader() {
   local since=$SECONDS logged=''
   until engine ping; do
-    ((SECONDS - since < retry_seconds)) || abort "$could_not_run" "$server is unreachable at ${addresses[*]} ($reason)"
+    if ((SECONDS - since >= retry_seconds)) || [[ -n ${HERD_NO_RETRY-} ]]; then # see elsewhere.sh
+      abort "$could_not_run" "$server is unreachable at ${addresses[*]} ($reason)"
+    fi
     if [[ -z $logged ]]; then
       print_error "$server is unreachable ($reason); retrying for $retry_seconds seconds"
     fi

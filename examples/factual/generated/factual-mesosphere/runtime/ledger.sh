@@ -7,7 +7,7 @@
 # ==== ledger/conflicts.awk ============================================================================================
 add_runtime_file ledger/conflicts.awk <<'END_OF_RUNTIME_FILE'
 # The rule of the ledger: a key that is in both ledgers keeps each of its values, unless something excuses it. This is
-# the twin of compiler/model/ledger/conflicts.cpp, and docs/reference/ledger.md describes the entries.
+# the twin of conflicts.cpp and renames.cpp in compiler/model/ledger. docs/reference/ledger.md describes the entries.
 #
 #   LC_ALL=C awk [-v explain=1] -f conflicts.awk OLD_FILE NEW_FILE [NAME...]
 #
@@ -19,7 +19,11 @@ add_runtime_file ledger/conflicts.awk <<'END_OF_RUNTIME_FILE'
 #
 # An entry is its line, and a ledger is the set of its entries. The functions compare `before` with `after`.
 
-BEGIN { exit print_conflicts() }
+BEGIN {
+  # How well a mount explains where the data of a removed workload went.
+  MOUNT_POINT = 1; VOLUME = 2; LOCATION = 3; IMAGE = 4; DECLARED_MOVE = 5; SHARED_VOLUME = 6; UNCHANGED = 7
+  exit print_conflicts()
+}
 
 function print_conflicts(    i, expected) {
   if (!read_ledger(ARGV[1], before) || !read_ledger(ARGV[2], after)) return 2
@@ -81,24 +85,26 @@ function with_kind(entry, kind) {
                     site_of[entry])
 }
 
-function is_entry_of(entry, workload, kind) { return workload_of[entry] == workload && kind_of[entry] == kind }
 function is_data(entry) { return kind_of[entry] == "data" || kind_of[entry] == "unconfirmed" }
 function is_on_scheduler(entry) { return is_data(entry) && site_of[entry] != "" }
 function location_of(entry) { return host_of[entry] ":" value_of[entry] }
 
-function has_same_location(one, other) {
-  if (value_of[one] != value_of[other] || site_of[one] != site_of[other]) return 0
-  return site_of[one] != "" || host_of[one] == host_of[other]
-}
+function place_of(entry) { return (site_of[entry] == "" ? host_of[entry] : "\t" site_of[entry]) "\t" value_of[entry] }
+function has_same_location(one, other) { return place_of(one) == place_of(other) }
+
+# A table has a list for each key. `table[key]` is its length, and `item` counts from 1.
+function append(table, key, value) { table[key "\n" (++table[key])] = value }
+function item(table, key, i) { return table[key "\n" i] }
 
 # Decides between equal candidates, because awk visits a set in any order. `best` is empty until there is one.
 function precedes(candidate, best) { return best == "" || candidate < best }
 
-# Fills `workloads` and `hosts` with an entry for each name, `placed` with each workload and host, and `lines` with
-# the action and the location of each `previous` entry.
-function index_ledger(ledger, workloads, hosts, placed, lines,    entry, workload) {
+# Fills `workloads` and `hosts` with an entry for each name, `placed` with each workload and host, `lines` with the
+# action and the location of each `previous` entry, and the table `entries` by workload and kind.
+function index_ledger(ledger, workloads, hosts, placed, lines, entries,    entry, workload) {
   for (entry in ledger) {
     workload = workload_of[entry]
+    append(entries, workload SUBSEP kind_of[entry], entry)
     if (kind_of[entry] == "workload" && precedes(entry, workloads[workload])) workloads[workload] = entry
     if (kind_of[entry] == "host" && entry > hosts[host_of[entry]]) hosts[host_of[entry]] = entry
     if (kind_of[entry] == "host") placed[workload, host_of[entry]] = 1
@@ -106,19 +112,40 @@ function index_ledger(ledger, workloads, hosts, placed, lines,    entry, workloa
   }
 }
 
+function old_entry(workload, kind, i) { return item(old_entries, workload SUBSEP kind, i) }
+function new_entry(workload, kind, i) { return item(new_entries, workload SUBSEP kind, i) }
+
+function is_new_previous(action, location) {
+  return (action, location) in new_previous && !((action, location) in old_previous)
+}
+
+function is_left(data) { return is_new_previous("leave", location_of(data)) }
+
 # --- Renames ---
 
 # Sets `new_name_of_host`, `successor_of` for removed workloads, and `heir_of` for their data.
-function find_renames(    entry, workload, deciding) {
-  index_ledger(before, old_workloads, old_hosts, was_placed, old_previous)
-  index_ledger(after, new_workloads, new_hosts, is_placed, new_previous)
+function find_renames(    entry, workload, orphans, deciding, without_heir) {
+  index_ledger(before, old_workloads, old_hosts, was_placed, old_previous, old_entries)
+  index_ledger(after, new_workloads, new_hosts, is_placed, new_previous, new_entries)
   find_renamed_hosts()
   for (entry in before) {
+    if (is_data(entry) && !(workload_of[entry] in new_workloads)) orphans[entry] = 1
+  }
+  for (entry in orphans) {
+    if (!is_indexed++) index_mounts()
+    add_claims(entry)
+  }
+  for (entry in orphans) {
     workload = workload_of[entry]
-    if (workload in new_workloads || !is_data(entry) || !find_heir(entry)) continue
-    if (workload_of[heir_of[entry]] in old_workloads || !precedes(entry, deciding[workload])) continue
-    deciding[workload] = entry
-    successor_of[workload] = workload_of[heir_of[entry]]
+    if (!find_heir(entry)) {
+      if (!is_left(entry)) without_heir[workload] = 1
+    } else if (is_added(workload_of[heir_of[entry]]) && precedes(entry, deciding[workload])) {
+      deciding[workload] = entry
+      successor_of[workload] = workload_of[heir_of[entry]]
+    }
+  }
+  for (workload in without_heir) {
+    if (!(workload in successor_of)) find_successor_without_data(workload)
   }
   for (entry in before) {
     if (kind_of[entry] == "members" && !(workload_of[entry] in new_workloads)) find_ensemble(entry)
@@ -136,22 +163,92 @@ function find_renamed_hosts(    old, now, address) {
   }
 }
 
-function find_heir(data,    candidate, score, best, heir) {
-  for (candidate in after) {
-    score = kind_of[candidate] == "data" ? likeness(data, candidate) : 0
-    if (score == 0 || score < best || (score == best && !precedes(candidate, heir))) continue
-    best = score
-    heir = candidate
+# Fills the tables of the new mounts, and `new_volumes` with those of the new `previous` lines, by location. In
+# `by_volume` and `by_mount_point`, one host stands for all. The latter has only the added workloads.
+function index_mounts(    entry, workload, is_known) {
+  for (entry in before) {
+    if (kind_of[entry] != "data") continue
+    old_places[workload_of[entry], place_of(entry)] = 1
+    old_volumes[workload_of[entry], name_of[entry]] = 1
   }
-  if (heir != "") heir_of[data] = heir
-  return heir != ""
+  for (entry in after) {
+    workload = workload_of[entry]
+    if (kind_of[entry] == "previous" && subject_of[entry] != "leave" &&
+        is_new_previous(subject_of[entry], location_of(entry))) {
+      append(new_volumes, location_of(entry), workload)
+      is_moved_to[location_of(entry), workload] = 1
+    }
+    if (kind_of[entry] != "data") continue
+    append(by_place, place_of(entry), entry)
+    if (is_known[workload, subject_of[entry], name_of[entry]]++) continue
+    append(by_volume, name_of[entry], entry)
+    if (is_added(workload)) append(by_mount_point, subject_of[entry], entry)
+  }
+}
+
+# --- Renamed workloads ---
+
+function is_added(workload) { return !(workload in old_workloads) }
+function is_job(workloads, workload) { return workload in workloads && subject_of[workloads[workload]] == "job" }
+
+# A record keeps a workload that an earlier change has removed, but without its image.
+function is_just_removed(workload) { return workload in old_workloads && value_of[old_workloads[workload]] != "" }
+
+# Tests whether one change removes a workload and adds another one of the same kind.
+function is_replaced(removed, added) {
+  if (!is_just_removed(removed) || !is_added(added)) return 0
+  return subject_of[old_workloads[removed]] == subject_of[new_workloads[added]]
+}
+
+# Tests whether they have the same image too.
+function looks_like(removed, added) {
+  if (!is_replaced(removed, added)) return 0
+  return without_version(value_of[old_workloads[removed]]) == without_version(value_of[new_workloads[added]])
+}
+
+function without_version(image) {
+  sub(/@.*/, "", image)
+  sub(":[^/]*$", "", image)
+  return image ""
+}
+
+# A resemblance does not count if the data shows that either workload belongs to a third one.
+function may_succeed(removed, added) { return removed in has_claims ? (removed, added) in claims : !(added in claimed) }
+
+# Apps have no hosts, and a launcher does not know their images.
+function runs_alike(removed, added,    old, i) {
+  old = old_workloads[removed]
+  if (subject_of[old] == "app") return value_of[old] != "any"
+  if (subject_of[old] != "service" || !has_same_ports(removed, added)) return 0
+  for (i = old_entries[removed, "host"]; i > 0; i--) {
+    if ((added, host_of[follow(old_entry(removed, "host", i))]) in is_placed) return 1
+  }
+  return 0
+}
+
+function has_same_ports(removed, added,    i, old, now, port) {
+  for (i = old_entries[removed, "port"]; i > 0; i--) old[subject_of[old_entry(removed, "port", i)]] = 1
+  for (i = new_entries[added, "port"]; i > 0; i--) now[subject_of[new_entry(added, "port", i)]] = 1
+  for (port in old) if (!(port in now)) return 0
+  for (port in now) if (!(port in old)) return 0
+  return 1
+}
+
+# Finds the new name of a workload that has dropped its mounts.
+function find_successor_without_data(removed,    added, best) {
+  for (added in new_workloads) {
+    if (!looks_like(removed, added) || !may_succeed(removed, added)) continue
+    if (precedes(new_workloads[added], best) && runs_alike(removed, added)) best = new_workloads[added]
+  }
+  if (best != "") successor_of[removed] = workload_of[best]
 }
 
 # Only their clients would show which of several new ensembles is the successor, so this assumes the worst.
-function find_ensemble(members,    removed, entry, same, other) {
+function find_ensemble(members,    removed, added, entry, same, other) {
   removed = workload_of[members]
-  for (entry in after) {
-    if (kind_of[entry] != "members" || !looks_like(removed, workload_of[entry])) continue
+  for (added in new_workloads) {
+    entry = new_entry(added, "members", 1)
+    if (entry == "" || !looks_like(removed, added)) continue
     if (value_of[entry] == value_of[members] && precedes(entry, same)) same = entry
     if (value_of[entry] != value_of[members] && entry > other) other = entry
   }
@@ -159,35 +256,81 @@ function find_ensemble(members,    removed, entry, same, other) {
   if (other != "") successor_of[removed] = workload_of[other]
 }
 
-# Tests whether `added` is a new workload of the same kind and image as `removed`.
-function looks_like(removed, added,    old, now) {
-  if (!(removed in old_workloads) || added in old_workloads) return 0
-  old = old_workloads[removed]
-  now = new_workloads[added]
-  return value_of[old] != "" && subject_of[old] == subject_of[now] && value_of[old] == value_of[now]
+# --- The heirs of data ---
+
+# A job that mounts the data, as a backup does, is not its new owner.
+function may_own(data, mount) {
+  return !is_job(new_workloads, workload_of[mount]) || is_job(old_workloads, workload_of[data])
 }
 
-function is_job(workloads, workload) { return workload in workloads && subject_of[workloads[workload]] == "job" }
+function add_items(table, key, set,    i) {
+  for (i = table[key]; i > 0; i--) set[item(table, key, i)] = 1
+}
 
-# Returns how well `candidate` explains where the `data` of a removed workload went; 0 is not at all.
-function likeness(data, candidate,    owner, has_mount_point, has_name, is_in_place, mount, shared_it, had_volume) {
-  owner = workload_of[candidate]
-  has_mount_point = subject_of[candidate] == subject_of[data]
-  has_name = name_of[candidate] == name_of[data]
-  if (!has_mount_point && !has_name) return 0
-  # A job that mounts the data, as a backup does, is not its new owner.
-  if (is_job(new_workloads, owner) && !is_job(old_workloads, workload_of[data])) return 0
-  for (mount in before) {
-    if (!is_entry_of(mount, owner, "data")) continue
-    if (has_same_location(mount, data)) shared_it = 1
-    if (name_of[mount] == name_of[data]) had_volume = 1
+# Adds the mounts that are at the location of `data`, or to which a new `previous` line takes it.
+function find_holders(data, mounts,    i) {
+  add_items(by_place, place_of(follow(data)), mounts)
+  for (i = new_volumes[location_of(data)]; i > 0; i--) {
+    add_items(by_volume, item(new_volumes, location_of(data), i), mounts)
   }
-  is_in_place = has_same_location(follow(data), candidate)
-  if (has_mount_point && is_in_place) return 5
-  if (has_name && shared_it) return 4
-  if (has_mount_point && looks_like(workload_of[data], owner)) return 3
-  if (!has_name || had_volume) return 0
-  return is_in_place ? 2 : 1
+}
+
+# Notes the added workloads that hold data of a removed one.
+function add_claims(data,    removed, mounts, mount) {
+  removed = workload_of[data]
+  if (!is_just_removed(removed)) return
+  find_holders(data, mounts)
+  for (mount in mounts) {
+    if (!is_added(workload_of[mount]) || !may_own(data, mount)) continue
+    has_claims[removed] = claims[removed, workload_of[mount]] = claimed[workload_of[mount]] = 1
+  }
+}
+
+# Judges by the location and by the volume. Returns one of the ranks, or 0.
+function likeness(data, mount,    owner, is_in_place, has_volume, gains_volume) {
+  if (!may_own(data, mount)) return 0
+  owner = workload_of[mount]
+  is_in_place = has_same_location(follow(data), mount)
+  has_volume = name_of[mount] == name_of[data]
+  if (is_in_place && subject_of[mount] == subject_of[data]) return UNCHANGED
+  if (has_volume && (owner, place_of(data)) in old_places) return SHARED_VOLUME
+  if (is_added(owner) && (location_of(data), name_of[mount]) in is_moved_to) return DECLARED_MOVE
+  gains_volume = has_volume && !((owner, name_of[data]) in old_volumes)
+  if (is_in_place && (gains_volume || (is_just_removed(workload_of[data]) && is_added(owner)))) return LOCATION
+  return gains_volume ? VOLUME : 0
+}
+
+# Makes `mount` the entry of `heirs` for `key`, unless that has a better one.
+function consider(heirs, ranks, key, mount, rank) {
+  if (rank == 0 || rank < ranks[key] || (rank == ranks[key] && !precedes(mount, heirs[key]))) return
+  heirs[key] = mount
+  ranks[key] = rank
+}
+
+# Judges by the mount point and by the image, which are the same on all hosts. Returns a key of `guesses`.
+function guess_heir(data,    removed, key, i, mount, added) {
+  removed = workload_of[data]
+  key = removed SUBSEP subject_of[data]
+  if (key in guess_ranks) return key
+  guess_ranks[key] = 0
+  for (i = by_mount_point[subject_of[data]]; i > 0; i--) {
+    mount = item(by_mount_point, subject_of[data], i)
+    added = workload_of[mount]
+    if (!is_replaced(removed, added) || !may_succeed(removed, added)) continue
+    consider(guesses, guess_ranks, key, mount, looks_like(removed, added) ? IMAGE : MOUNT_POINT)
+  }
+  return key
+}
+
+function find_heir(data,    key, heirs, ranks, mounts, mount) {
+  key = guess_heir(data)
+  # Leaving the data is how a user says that the two workloads are unrelated.
+  if (guess_ranks[key] != MOUNT_POINT || !is_left(data)) consider(heirs, ranks, data, guesses[key], guess_ranks[key])
+  find_holders(data, mounts)
+  add_items(by_volume, name_of[data], mounts)
+  for (mount in mounts) consider(heirs, ranks, data, mount, likeness(data, mount))
+  if (data in heirs) heir_of[data] = heirs[data]
+  return data in heirs
 }
 
 # Returns an entry of the old ledger as the new one should have it.
@@ -213,7 +356,11 @@ function follow(entry,    workload, subject, host, is_about_disks) {
 # instead, which may be nothing for data.
 function find_conflicts(    lost, expected, actual) {
   find_renames()
-  for (lost in before) renamed[follow(lost)] = 1
+  for (lost in before) {
+    expected = follow(lost)
+    renamed[expected] = 1
+    if (kind_of[lost] == "host") count_host(workload_of[expected], host_of[expected])
+  }
   for (lost in before) {
     expected = is_data(lost) ? with_kind(follow(lost), "data") : follow(lost)
     if (expected in after || !(workload_of[expected] in new_workloads)) continue
@@ -225,43 +372,52 @@ function find_conflicts(    lost, expected, actual) {
   }
 }
 
+# Counts the old hosts of a service, and those that it keeps.
+function count_host(service, host) {
+  if (is_counted[service, host]++) return
+  old_host_count[service]++
+  if ((service, host) in is_placed) kept_host_count[service]++
+}
+
 # Returns the data at the mount point of `expected`, as close to its location as possible, or nothing.
-function find_mount(expected,    entry, closest) {
-  for (entry in after) {
-    if (!is_entry_of(entry, workload_of[expected], "data") || subject_of[entry] != subject_of[expected]) continue
+function find_mount(expected,    i, entry, closest) {
+  for (i = new_entries[workload_of[expected], "data"]; i > 0; i--) {
+    entry = new_entry(workload_of[expected], "data", i)
+    if (subject_of[entry] != subject_of[expected]) continue
     if (has_same_location(entry, expected)) return entry
     if (closest == "" || host_of[entry] == host_of[expected]) closest = entry
   }
   return closest
 }
 
-function find_key(expected,    entry) {
-  for (entry in after) {
-    if (!is_entry_of(entry, workload_of[expected], kind_of[expected])) continue
+function find_key(expected,    i, entry) {
+  for (i = new_entries[workload_of[expected], kind_of[expected]]; i > 0; i--) {
+    entry = new_entry(workload_of[expected], kind_of[expected], i)
     if (subject_of[entry] != subject_of[expected] || host_of[entry] != host_of[expected]) continue
     if (site_of[entry] == site_of[expected]) return entry
   }
   return ""
 }
 
-function is_changed(expected, actual) {
+# Tests whether `version` is a release of `major`, as 7.2 is of 7. Only a host can compare those.
+function is_release_of(version, major) { return major ~ /^[0-9]*$/ && index(version, major ".") == 1 }
+
+function is_changed(expected, actual,    old, now) {
   if (is_data(expected)) return actual == "" || !has_same_location(actual, expected)
-  return actual != "" && value_of[actual] != value_of[expected]
+  old = value_of[expected]
+  now = value_of[actual]
+  return actual != "" && now != old && !is_release_of(now, old) && !is_release_of(old, now)
 }
 
 function is_excused(lost, expected, actual) {
   if (is_exempt(expected)) return 1
   if (!is_data(expected)) return has_new_suppression(expected)
-  return is_new_previous("leave", location_of(lost)) || is_changeable(lost, actual) || has_enough_survivors(expected)
+  return is_left(lost) || is_changeable(lost, actual) || has_enough_survivors(expected)
 }
 
-function is_new_previous(action, location) {
-  return (action, location) in new_previous && !((action, location) in old_previous)
-}
-
-function is_exempt(expected,    entry, site, has_place) {
-  for (entry in after) {
-    if (!is_entry_of(entry, workload_of[expected], "exempt")) continue
+function is_exempt(expected,    i, entry, site, has_place) {
+  for (i = new_entries[workload_of[expected], "exempt"]; i > 0; i--) {
+    entry = new_entry(workload_of[expected], "exempt", i)
     if (subject_of[entry] != subject_of[expected] || name_of[entry] != name_of[expected]) continue
     site = site_of[entry]
     has_place = site == "" ? host_of[entry] == host_of[expected] : index(site_of[expected], site) == 1
@@ -270,9 +426,9 @@ function is_exempt(expected,    entry, site, has_place) {
   return 0
 }
 
-function has_new_suppression(expected,    entry) {
-  for (entry in after) {
-    if (!is_entry_of(entry, workload_of[expected], "allow")) continue
+function has_new_suppression(expected,    i, entry) {
+  for (i = new_entries[workload_of[expected], "allow"]; i > 0; i--) {
+    entry = new_entry(workload_of[expected], "allow", i)
     if (subject_of[entry] == name_of[expected] && !(entry in renamed)) return 1
   }
   return 0
@@ -286,26 +442,15 @@ function option_for(lost, actual) {
   return actual != "" ? name_of[actual] : subject_of[lost]
 }
 
-# Returns how many hosts of a service must stay, or nothing if each one has the only copy of its data.
-function survivors_of(service,    entry) {
-  for (entry in after) {
-    if (is_entry_of(entry, service, "survivors")) return subject_of[entry]
-  }
-  return ""
-}
-
-# Tests whether the data is on a host that its service leaves, while enough others stay.
-function has_enough_survivors(data,    service, needed, entry, is_counted, old_count, new_count, kept) {
+# Tests whether the data is on a host that its service leaves, while enough others stay. Without a `survivors` entry,
+# each host has the only copy of its data.
+function has_enough_survivors(data,    service, needed, kept) {
   service = workload_of[data]
-  needed = survivors_of(service)
+  needed = subject_of[new_entry(service, "survivors", 1)]
   if (needed == "" || is_on_scheduler(data) || (service, host_of[data]) in is_placed) return 0
-  for (entry in renamed) {
-    if (!is_entry_of(entry, service, "host") || is_counted[host_of[entry]]++) continue
-    old_count++
-    if ((service, host_of[entry]) in is_placed) kept++
-  }
-  for (entry in after) new_count += is_entry_of(entry, service, "host")
-  return needed == "none" || (kept > 0 && (needed == "one" || kept == new_count || 2 * kept > old_count))
+  if (needed == "none") return 1
+  kept = kept_host_count[service]
+  return kept > 0 && (needed == "one" || kept == new_entries[service, "host"] || 2 * kept > old_host_count[service])
 }
 END_OF_RUNTIME_FILE
 

@@ -31,6 +31,7 @@ add_runtime_file marathon/health.jq <<'END_OF_RUNTIME_FILE'
 | {
     failures: (failures | join("\n")),
     crashes: (crashes | join(" ")),
+    keeps_crashing: keeps_crashing,
     hosts: ($running | map(.host) | join(" ")),
     updated: ($healthy | map(select(is_current($app))) | length),
     health: (
@@ -271,6 +272,19 @@ def crashes: . as $app | [running[] | select(is_current($app) and (.startedAt | 
     | select((.timestamp | is_recent) or (.taskId | instance | IN($young[].id | instance))).taskId),
   ($young[] | select(volume_names == "").id | capture("(?<prefix>.*_app[.])(?<n>[0-9]+)$")
     | select(.n != "1") | "\(.prefix)\(.n | tonumber - 1)")];
+
+# Marathon forgets earlier tasks, so their lifetime is an average since the last change of the app. If that says
+# nothing, three crashes count for five minutes, like those of a service. An instance with a volume also gets a new task
+# with each change, so it must have had the last failure.
+def keeps_crashing:
+  . as $app
+  | ($app.versionInfo.lastConfigChangeAt // $app.version | seconds) as $changed
+  | [last_failure.taskId | strings | instance] as $failed
+  | any(running[] | select(is_current($app) and (volume_names == "" or (.id | instance | IN($failed[]))));
+      (.id | capture("_app[.](?<n>[0-9]+)$").n | tonumber - 1 | select(. >= 2)) as $exits
+      | (((.startedAt | seconds) - $changed) / $exits) as $average
+      | if volume_names == "" and $average < 1800 then .startedAt | may_crash_again($exits; $average)
+        else $exits >= 3 and (.startedAt | may_crash_again($exits; 150)) end);
 
 # Tests whether a deployment has neither started a new task nor begun to stop an old one.
 def is_stalled:

@@ -96,7 +96,7 @@ guarded_volumes=() # the names of the volumes whose writers wait for this job; s
 external_init_env=()
 
 # For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
-data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable that identifies the format or the place of its data
 password_change='' # the command in the container that changes a password
 
 # "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
@@ -251,6 +251,7 @@ end_adoption() {
 declare -gA id_of=()        # by role, which is one of the names above
 renamed=''                  # the present name of the container in the role SERVICE, if it has another one
 declare -gA predecessors=() # before an adoption: the entry of `adopts` that selects each container, by ID
+noted_start=''              # see note_start
 
 exists() { [[ -n ${id_of[$1]-} ]]; }
 
@@ -332,6 +333,15 @@ is_crashing() {
   ((${container[$1.restarts]} >= 3)) || return 1
   seconds_since "${container[$1.started]}"
   ((REPLY < 300))
+}
+
+# note_start ID: remembers when the process of an inspected container has started, for the next function.
+note_start() { noted_start=${container[$1.started]}; }
+
+# has_crashed_since_noted ID: tests whether that process has ended.
+has_crashed_since_noted() {
+  [[ -n $noted_start ]] && reinspect_container "$1" || return 1
+  ! is_running "$1" || [[ ${container[$1.started]} != "$noted_start" ]]
 }
 
 # is_in_service ID: tests whether an inspected container runs, or is between two of its crashes.
@@ -801,6 +811,20 @@ mount_source() {
   done
 }
 
+# list_mount_points ARRAY_NAME: fills an array with the paths in the container at which the command mounts anything.
+list_mount_points() {
+  local -n mount_points=$1
+  local flag quote='"'
+  mount_points=()
+  for flag in "${flags[@]}"; do
+    if [[ $flag =~ ^--mount=.*,\"target=(([^\"]|\"\")*)\" ]]; then
+      mount_points+=("${BASH_REMATCH[1]//$quote$quote/$quote}")
+    elif [[ $flag =~ ^--mount=.*,target=([^,]*) || $flag =~ ^--tmpfs=([^:]*) ]]; then
+      mount_points+=("${BASH_REMATCH[1]}")
+    fi
+  done
+}
+
 # is_mount_point TARGET: tests whether the command mounts anything at a path in the container.
 is_mount_point() {
   local flag
@@ -1029,16 +1053,24 @@ container_uid() {
   esac
 }
 
-# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
-# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
-uid_in_image() {
-  local user=$1 reader=$service.herd-passwd entries='' name uid
-  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
-  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
-    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
-    docker_quiet rm --volumes "$reader" || true
-  fi
+# print_container_file CONTAINER PATH PATTERN: prints the lines of a file that match PATTERN. It may be a link or a
+# device, so it is not unpacked: the lines of a file are also lines of its archive.
+print_container_file() { container_lines 60 "$3" cp --follow-link "$1:$2" -; }
 
+# print_image_file PATH PATTERN: does the same for the image, through a container that is never started. Prints nothing
+# if the file is missing, and fails if that container cannot be created.
+print_image_file() {
+  local reader=$service.herd-passwd
+  docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
+  docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_id" || return 1
+  print_container_file "$reader" "$1" "$2" || true
+  docker_quiet rm --volumes "$reader" || true
+}
+
+# uid_in_image NAME: looks up a user in the image's /etc/passwd.
+uid_in_image() {
+  local user=$1 entries name uid
+  entries=$(print_image_file /etc/passwd '[^:]+:[^:]*:[0-9]{1,10}(:.*)?') || true
   while IFS=: read -r name _ uid _; do
     if [[ $name == "$user" ]]; then
       echo "$uid"
@@ -1815,6 +1847,8 @@ has_previous_copies() {
 # the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
+#
+# Some directories cannot have a guard. The host records their mount points, so that at least the scripts notice.
 
 readonly guard_index=${path_of[guards]} # has a file KEY for each directory that has ever had a guard
 
@@ -1856,13 +1890,45 @@ needs_guard() {
   [[ -z ${guard[is_inside]} || -n $(find "${guard[directory]}" -mindepth 1 -print -quit) ]]
 }
 
-# require_guard PATH: exits if a directory has lost its guard.
+# require_guard PATH: exits if a directory has lost its guard or its disk.
 require_guard() {
-  local path=$1
-  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
-    die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
-      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
+  local path=$1 problem
+  if may_be_empty "$path"; then
+    return 0
+  elif was_guarded "$path"; then
+    ! has_entry "${guard[file]}" || return 0
+    problem="$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a different one"
+  else
+    find_missing_disk "$path" || return 0
+    problem=$REPLY
   fi
+  die "$could_not_run" "$problem; nothing was changed. Mount it, or use $(init_option "$path") to start $service" \
+    "without it"
+}
+
+# find_missing_disk PATH: tests whether the recorded disk of a directory without a guard is gone, and then describes
+# that in REPLY. Another disk may take its place at a mount point further down.
+find_missing_disk() {
+  local path=$1 recorded present
+  [[ -d ${path_of[unguarded_disks]} ]] && locate_guard "$path" || return 1
+  read -r recorded 2>/dev/null <"${path_of[unguarded_disks]}/${guard[key]}" || return 1
+  ! was_guarded "$path" && ! mountpoint -q -- "$recorded" || return 1
+  if is_on_data_disk "$path"; then
+    present=$(findmnt --noheadings --output TARGET --target "$path" | tail -n 1)
+    [[ $recorded == "$present"/* ]] || return 1
+  fi
+  REPLY="$path was on the disk at $recorded, which is not mounted"
+}
+
+# record_disk PATH: records the disk of a directory without a guard, or that it has none. It must not be missing.
+record_disk() {
+  local path=$1 mount_point=''
+  if ! was_guarded "$path" && is_on_data_disk "$path"; then
+    mount_point=$(findmnt --noheadings --output TARGET --target "$path" | tail -n 1)
+  fi
+  [[ -n $mount_point || -d ${path_of[unguarded_disks]} ]] || return 0
+  locate_guard "$path"
+  update_record "${path_of[unguarded_disks]}/${guard[key]}" ${mount_point:+"$mount_point"}
 }
 
 # write_guard PATH: creates the guard of a checked directory, if it needs one.
@@ -2016,7 +2082,8 @@ own_noted_volume() {
 #   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
-#   data_path     the directory that gets a guard if it is on a data disk; may be empty
+#   disk_path     its directory on the host, also that of a named volume that binds one; may be empty
+#   data_path     the same, if it gets a guard on a data disk
 volume_storage=()
 declare -gA volume=()
 
@@ -2034,7 +2101,7 @@ declare_volume() {
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
     [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
-    [is_transient]='' [is_replicated]=''
+    [disk_path]='' [is_transient]='' [is_replicated]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -2050,12 +2117,14 @@ declare_volume() {
       option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
     esac
   done
+  if [[ ${fields[type]} == directory ]]; then
+    fields[disk_path]=$storage
+  elif [[ ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind && ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
+    fields[disk_path]=${BASH_REMATCH[1]}
+  fi
   # Without `requires_mount`, a read-only directory may belong to the system, such as /sys.
-  if [[ ${fields[type]} == directory && (${fields[name]} != - || -n ${fields[mount_point]}) ]]; then
-    fields[data_path]=$storage
-  elif [[ ${fields[name]} != - && ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind ]] &&
-    [[ ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
-    fields[data_path]=${BASH_REMATCH[1]}
+  if [[ ${fields[name]} != - || (${fields[type]} == directory && -n ${fields[mount_point]}) ]]; then
+    fields[data_path]=${fields[disk_path]}
   fi
 
   volume_storage+=("$storage")
@@ -2073,6 +2142,17 @@ declare_volume() {
 load_volumes() {
   volume_storage=() volume=() writable_volumes=()
   directories
+}
+
+# writers_of STORAGE: returns the field `writers` in REPLY. An anonymous volume has only this service.
+writers_of() {
+  local i
+  REPLY=$service
+  for i in "${!volume_storage[@]}"; do
+    if [[ ${volume_storage[i]} == "$1" ]]; then
+      REPLY=${volume[$i.writers]}
+    fi
+  done
 }
 
 # is_exclusive_volume INDEX: tests for a directory or a Docker volume that the service writes to, and no stranger may.
@@ -2158,13 +2238,26 @@ record_transient_volumes() {
 
 # --- Guards ---
 
-# data_paths ARRAY_NAME: fills an array with the `data_path` of the volumes, without duplicates.
+# Adds the missing disks without a guard to `changes` that --init-volume gives up. Otherwise a deployment would not run
+# this script, and they would stay in the record.
+find_given_up_disks() {
+  local path
+  local -a paths
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    if is_given_up "$path" && find_missing_disk "$path"; then
+      add_change "$path no longer needs its disk"
+    fi
+  done
+}
+
+# data_paths ARRAY_NAME [FIELD]: fills an array with the `data_path` of the volumes, or their FIELD, without duplicates.
 data_paths() {
   local -n found_paths=$1
-  local i
+  local field=${2:-data_path} i
   found_paths=()
   for i in "${!volume_storage[@]}"; do
-    is_listed "${volume[$i.data_path]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.data_path]}")
+    is_listed "${volume[$i.$field]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.$field]}")
   done
 }
 
@@ -2223,13 +2316,11 @@ check_declared_volumes() {
 
 # check_data_path INDEX: the marker of a writable directory on a data disk has already identified that disk.
 check_data_path() {
-  local path=${volume[$1.data_path]}
+  local path=${volume[$1.disk_path]}
   if [[ ${volume[$1.type]} == directory && -n ${volume[$1.is_writable]} ]] && is_on_data_disk "$path"; then
     return 0
   elif [[ -n $path ]]; then
-    require_guard "$path"
-  elif [[ ${volume[$1.type]} == directory ]]; then
-    require_guard "${volume_storage[$1]}" # it has one if another service writes to it, as for a backup
+    require_guard "$path" # a read-only one has a guard if another service writes to it, as for a backup
   fi
 }
 
@@ -2425,6 +2516,10 @@ create_volumes() {
   data_paths paths
   for path in "${paths[@]}"; do
     write_guard "$path"
+  done
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    record_disk "$path"
   done
 }
 
@@ -2754,6 +2849,345 @@ write_anonymous_record() {
   update_record "${path_of[anonymous_volumes]/<service>/$service}" "${lines[@]}"
 }
 
+# ==== service/volumes/hidden_files.sh =================================================================================
+# Refusing a new mount below a volume, if it would hide files of that volume.
+
+declare -gA hidden_files=() # the result of find_hidden_files: where those are on the host, by the new mount point
+hides_moved_files=''        # `yes` if they are in the copy of an unfinished move
+
+# list_nested_mounts ARRAY_NAME: fills an associative array with the mount point of the nearest mount above each volume
+# and tmpfs that has one. Configuration files and secrets are meant to replace what is at their paths.
+list_nested_mounts() {
+  local -n outer_of=$1
+  local target outer
+  local -a targets
+  outer_of=()
+  list_mount_points targets
+  while IFS= read -r target; do
+    targets+=(${target:+"${target%/}"})
+  done <<<"${image_details[$image_id.volumes]-}"
+  targets+=("${!anonymous_volumes[@]}")
+
+  for target in "${targets[@]}"; do
+    outer=$target
+    while [[ $outer == /*/* ]]; do
+      outer=${outer%/*}
+      is_listed "$outer" "${targets[@]}" || continue
+      mount_source "$target"
+      if is_listed "$REPLY" '' "${volume_storage[@]}"; then
+        outer_of["$target"]=$outer
+      fi
+      break
+    done
+  done
+}
+
+# find_data_storage TARGET: returns in REPLY the volume to which the new container writes data at a path. Fails if there
+# is none.
+find_data_storage() {
+  mount_source "$1"
+  local storage=${REPLY:-${anonymous_volumes[$1]-}}
+  [[ -n $storage && ${writable_volumes[$storage]-${anonymous_volumes[$1]:--}} != - ]] || return 1
+  ! holds_no_data "$service" "$storage" || return 1
+  REPLY=$storage
+}
+
+# Sets `hidden_files`. The anonymous volumes must have been found.
+find_hidden_files() {
+  local target outer storage path
+  local -A outers
+  hidden_files=() hides_moved_files=''
+  list_nested_mounts outers
+  ((${#outers[@]} > 0)) || return 0
+  read_volume_states
+  for target in "${!outers[@]}"; do
+    outer=${outers[$target]}
+    ! is_listed "$target" "${allowed_volumes[@]}" || continue
+    find_data_storage "$outer" || continue
+    storage=$REPLY
+    ! has_state "$storage" old || continue # only a move may use it, which replaces its files
+    find_present_directory "$outer" "$storage" || continue
+    path=$REPLY${target#"$outer"}
+    mount_source "$target"
+    if ! is_same_storage "$REPLY" "$path" && has_files_below "$path" && is_new_mount "$target" "$outer" "$storage"; then
+      hidden_files[$target]=$path
+      if has_state "$storage" complete; then
+        hides_moved_files=yes
+      fi
+    fi
+  done
+}
+
+# find_present_directory TARGET STORAGE: returns in REPLY where this host has the files that the new container gets at a
+# path. Before a move, the present container has them. Fails if the volume does not exist.
+find_present_directory() {
+  local target=$1 storage=$2 id=${id_of[$service]-} number
+  if [[ -n ${options[moving]} && -n $id ]] && inspect_containers "$id"; then
+    for number in ${container[$id.mounts]}; do
+      if [[ ${container[$id.mount.$number.target]} == "$target" ]]; then
+        REPLY=${container[$id.mount.$number.source]}
+        return 0
+      fi
+    done
+  fi
+  REPLY=$storage
+  [[ $storage != /* ]] || return 0
+  inspect_volumes "$storage" || return 1
+  REPLY=${docker_volume[$storage.mountpoint]}
+  if [[ -d ${docker_volume[$storage.device]} && ${docker_volume[$storage.device]} == /* ]]; then
+    REPLY=${docker_volume[$storage.device]} # Docker mounts it only while a container runs
+  fi
+}
+
+# has_files_below PATH: Docker leaves an empty directory or file behind wherever it has mounted something.
+has_files_below() {
+  [[ -f $1 && -s $1 ]] ||
+    [[ -n $(find -H "$1" -mindepth 1 ! -type d ! -name '*.herd-volume*' -print -quit 2>/dev/null) ]]
+}
+
+# is_new_mount TARGET OUTER STORAGE: tests whether the service has so far seen the files at TARGET, which are in the
+# STORAGE that is mounted at OUTER. Docker also fills a new volume with files that are hidden from the start.
+is_new_mount() {
+  local target=$1 outer=$2 storage=$3 role points='' i
+  local -a lines
+  for role in "$service" "$service.prev"; do
+    if exists "$role"; then
+      points+=$(print_mount_points "${id_of[$role]}" | sed '$d')$'\n' # the last line is the working directory
+    fi
+  done
+  if [[ -n $points || -n $job ]]; then
+    [[ -n $points && $'\n'$points != *$'\n'"$target"$'\n'* ]]
+    return
+  fi
+
+  writers_of "$storage"
+  if read_use "$storage" "$service" "$REPLY" lines; then
+    ! is_listed "covered ${target#"$outer"}" "${lines[@]}"
+    return
+  fi
+  mount_source "$target"
+  for i in "${!volume_storage[@]}"; do
+    if [[ ${volume_storage[i]} == "$REPLY" ]]; then
+      is_new_volume "$i" "$storage"
+      return
+    fi
+  done
+  return 1
+}
+
+# is_new_volume INDEX STORAGE: tests whether the service has not had a volume that is mounted below STORAGE. A move
+# creates all volumes, but fills only those that the service has had.
+is_new_volume() {
+  local inner=${volume_storage[$1]}
+  if has_state "$2" complete; then
+    [[ -n ${volume[$1.is_writable]} ]] && ! has_state "$inner" complete && ! has_files "$inner"
+  else
+    [[ -z ${options[moving]} ]] && is_missing_volume "$1"
+  fi
+}
+
+# Exits if find_hidden_files has found any.
+require_no_hidden_files() {
+  local target remedy
+  for target in "${!hidden_files[@]}"; do
+    mount_source "$target"
+    case $hides_moved_files:$REPLY in
+      yes:*) remedy="Finish the move without that mount, and add it afterwards. If $service does not need them," ;;
+      :) remedy="If $service does not need them," ;;
+      :/*)
+        remedy="Copy them to $REPLY while $service is stopped, with"
+        remedy+=" \`$(quoted cp -aT "${hidden_files[$target]}" "$REPLY")\`, and then"
+        ;;
+      *) remedy="Copy them to the Docker volume $REPLY with their owners while $service is stopped, and then" ;;
+    esac
+    die "$could_not_run" "the new mount at $target would hide the files that $service has in" \
+      "${hidden_files[$target]}; nothing was changed. $remedy use $(quoted "--allow-data-change=$target")"
+  done
+}
+
+# add_covered_paths STORAGE ARRAY_NAME: appends the lines `covered` of host/volume_uses.sh.
+add_covered_paths() {
+  local storage=$1 target
+  local -n use_lines=$2
+  local -A outers
+  list_nested_mounts outers
+  for target in "${!outers[@]}"; do
+    if find_data_storage "${outers[$target]}" && [[ $REPLY == "$storage" ]]; then
+      use_lines+=("covered ${target#"${outers[$target]}"}")
+    fi
+  done
+}
+
+# ==== service/volumes/versions.sh =====================================================================================
+# Refusing to start a database on data that another version of it has written, or beside that data.
+
+# No variable of an image names its release of Alpine, which has its own rules for sorting.
+readonly alpine_file=/etc/alpine-release
+readonly alpine_release='[0-9]+\.[0-9]+'
+
+# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
+# would initialize its data anyway, or if the user has allowed a change.
+find_initialized_container() {
+  local id number
+  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
+  inspect_role "$service"
+  id=$REPLY
+  for number in ${container[$id.mounts]}; do
+    mounted_storage "$id" "$number"
+    if has_files "$REPLY"; then
+      REPLY=$id
+      return 0
+    fi
+  done
+  return 1
+}
+
+name_init_option() {
+  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
+  advice ' (--allow-init-change for this script)' ''
+}
+
+# --- The version of the data ---
+
+# read_container_versions ID ARRAY_NAME: fills an associative array with the `data_versions` of an inspected container,
+# and with its release of Alpine if they name no base system.
+read_container_versions() {
+  local id=$1 entry name pattern subject value
+  local -n version_in=$2
+  version_in=()
+  for entry in "${data_versions[@]}"; do
+    read -r name pattern subject <<<"$entry"
+    value=${container[$id.env.$name]-}
+    version_in["$name"]=${value%%$'\n'*}
+    if [[ $subject == 'base system' && ! $value =~ $pattern ]]; then
+      value=$(print_container_file "$id" "$alpine_file" "${alpine_release}[[:graph:]]*") || value=''
+      version_in["$alpine_file"]=${value%%$'\n'*}
+    fi
+  done
+}
+
+# read_recorded_versions STORAGE ARRAY_NAME: does the same for the last container that has written to a volume. Fails if
+# nothing is known.
+read_recorded_versions() {
+  local storage=$1 line name value
+  local -n recorded_version=$2
+  local -a lines=()
+  recorded_version=()
+  locate_uses "$storage"
+  if [[ -d $REPLY ]]; then
+    writers_of "$storage"
+    read_use "$storage" "$service" "$REPLY" lines || return 1
+  elif find_service_record "$storage"; then
+    mapfile -t lines <"$REPLY"
+    lines=("${lines[@]/#/version }")
+  fi
+  for line in "${lines[@]}"; do
+    [[ $line == 'version '?* ]] || continue
+    read -r _ name value <<<"$line"
+    recorded_version["$name"]=$value
+  done
+  ((${#recorded_version[@]} > 0))
+}
+
+# find_service_record STORAGE: returns in REPLY the record `data_versions` that describes a volume. Earlier releases
+# wrote one for each service, which does not tell its present volumes from its former ones.
+find_service_record() {
+  local storage=$1 file writer writers id
+  local -a volumes
+  writers_of "$storage"
+  writers=$REPLY
+  for file in "${path_of[data_versions]/<service>/$service}" "${path_of[data_versions]%/*}"/*; do
+    writer=${file##*/} id=${container_named[${file##*/}]-}
+    [[ -f $file && ($writer == "$service" || ,$writers, != *",$writer,"*) ]] || continue
+    if [[ -n $id ]]; then
+      { inspect_containers "$id" && mounts_any "$id" "$storage"; } || continue
+    elif is_anonymous "$storage"; then
+      [[ $writer == "$service" ]] || continue
+    else
+      recorded_volume_name "$writer" "$storage" || continue
+      mapfile -t volumes <"${path_of[volumes]/<service>/$writer}"
+      [[ $writer == "$service" || ${#volumes[@]} == 1 ]] || continue
+    fi
+    REPLY=$file
+    return 0
+  done
+  return 1
+}
+
+# keeps_its_files STORAGE: tests whether a volume has files, which no move or restore is about to replace.
+keeps_its_files() {
+  local storage=$1
+  [[ -z ${options[moving]} ]] && ! is_listed "$storage" "${restored_storage[@]}" || return 1
+  ! has_state "$storage" old && { [[ $storage == /* ]] || inspect_volumes "$storage"; } && has_files "$storage"
+}
+
+# --- The guard ---
+
+# Exits if the new image differs in one of `data_versions` from the one that has written the data. Does nothing while
+# the image is not on this host.
+require_same_data_version() {
+  local id='' storage
+  local -A written
+  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] || return 0
+  [[ -z ${options[allow_init_change]} ]] || return 0
+  if find_initialized_container; then
+    id=$REPLY
+    read_container_versions "$id" written
+    if [[ ${container[$id.image]} == "$image_id" ]]; then
+      written[$alpine_file]='' # this saves a container
+    fi
+    require_versions written
+  fi
+  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
+    if ! mounts_any "$id" "$storage" && keeps_its_files "$storage" && read_recorded_versions "$storage" written; then
+      require_versions written
+    fi
+  done
+}
+
+# require_versions ARRAY_NAME: exits unless the new image matches the result of read_container_versions.
+require_versions() {
+  local -n present_version=$1
+  local entry name pattern subject wanted flag
+  for entry in "${data_versions[@]}"; do
+    read -r name pattern subject <<<"$entry"
+    wanted=${image_details[$image_id.env.$name]-}
+    for flag in "${flags[@]}"; do
+      if [[ $flag == "--env=$name="* ]]; then
+        wanted=${flag#*=*=}
+      fi
+    done
+    if [[ $subject != 'data directory' || -n ${present_version[$name]-} ]]; then # earlier records lack it
+      require_same_match "$name" "$pattern" "$subject" "${present_version[$name]-}" "$wanted"
+    fi
+  done
+  [[ -n ${present_version[$alpine_file]-} ]] || return 0
+  wanted=$(print_image_file "$alpine_file" "${alpine_release}[[:graph:]]*") ||
+    die "$could_not_run" "cannot read $alpine_file in image $image_id; nothing was changed"
+  require_same_match "$alpine_file" "$alpine_release" 'base system' "${present_version[$alpine_file]}" \
+    "${wanted%%$'\n'*}"
+}
+
+# require_same_match NAME PATTERN SUBJECT PRESENT WANTED: exits unless the first match is the same in both values, or
+# neither has one.
+require_same_match() {
+  local name=$1 pattern=$2 subject=$3 present=$4 wanted=$5 first='' second=''
+  if [[ $present =~ $pattern ]]; then
+    first=${BASH_REMATCH[0]}
+  fi
+  if [[ $wanted =~ $pattern ]]; then
+    second=${BASH_REMATCH[0]}
+  fi
+  [[ $first != "$second" ]] || return 0
+  if [[ $subject == 'data directory' ]]; then
+    die "$could_not_run" "$service would not find its data in another directory ($name: ${present@Q} -> ${wanted@Q});" \
+      "nothing was changed. Undo the change, or stop $service, move the files, and use $(name_init_option)"
+  fi
+  die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
+    "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
+    "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
+}
+
 # ==== service/volumes/data_guards.sh ==================================================================================
 # Refusing to start a container without its data, or on data that it would damage.
 
@@ -2764,6 +3198,7 @@ check_volumes() {
   check_declared_volumes
   find_anonymous_volumes
   find_covered_data
+  find_hidden_files
   find_unmounted_data
 }
 
@@ -2771,6 +3206,7 @@ check_volumes() {
 require_kept_data() {
   require_valid_copies
   require_declared_data
+  require_no_hidden_files
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
@@ -2822,9 +3258,10 @@ require_declared_data() {
   done
 }
 
-# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
-# `abandoned` itself.
+# Fails a probe if require_kept_data would refuse the update. The caller judges `abandoned` itself, and a planner also
+# what it can repair by a move or a restore.
 require_data_in_place() {
+  require_no_hidden_files
   [[ -z $is_run_by_herdc ]] || return 0
   require_valid_copies
   require_declared_data
@@ -3002,93 +3439,24 @@ require_unshared_mount() {
 
 # --- Data that another container has initialized ---
 
-# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
-# would initialize its data anyway, or if the user has allowed a change.
-find_initialized_container() {
-  local id number
-  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
-  inspect_role "$service"
-  id=$REPLY
+# record_volume_uses ID: records how the service's inspected container uses its volumes, once it is certain to stay.
+record_volume_uses() {
+  local id=$1 number name storage
+  local -a lines
+  local -A versions
+  read_container_versions "$id" versions
   for number in ${container[$id.mounts]}; do
     mounted_storage "$id" "$number"
-    if has_files "$REPLY"; then
-      REPLY=$id
-      return 0
-    fi
-  done
-  return 1
-}
-
-# record_data_versions ID: records the `data_versions` of the service's inspected container, which may be removed.
-record_data_versions() {
-  local id=$1 name value
-  local -a lines=()
-  for name in "${data_versions[@]%% *}"; do
-    value=${container[$id.env.$name]-}
-    lines+=("$name ${value%%$'\n'*}")
-  done
-  update_record "${path_of[data_versions]/<service>/$service}" "${lines[@]}"
-}
-
-# read_data_versions ARRAY_NAME: fills an associative array, by variable, from the present container or else from the
-# record. Leaves it empty if there is no data, or if that container has the new image.
-read_data_versions() {
-  local -n version_in=$1
-  local file=${path_of[data_versions]/<service>/$service} id name value
-  if find_initialized_container; then
-    id=$REPLY
-    [[ ${container[$id.image]} != "$image_id" ]] || return 0
-    for name in "${data_versions[@]%% *}"; do
-      version_in["$name"]=${container[$id.env.$name]-}
+    storage=$REPLY lines=()
+    is_anonymous "$storage" || [[ -n $storage && ${writable_volumes[$storage]--} != - ]] || continue
+    for name in "${!versions[@]}"; do
+      lines+=("version $name ${versions[$name]}")
     done
-  elif [[ -f $file ]] && ! exists "$service" && has_filled_volume; then
-    while read -r name value; do
-      version_in["$name"]=$value
-    done <"$file"
-  fi
-}
-
-# Tests whether the new container would find files in a volume that it writes to.
-has_filled_volume() {
-  local storage
-  for storage in "${!writable_volumes[@]}" "${anonymous_volumes[@]}"; do
-    if has_files "$storage"; then
-      return 0
-    fi
+    add_covered_paths "$storage" lines
+    writers_of "$storage"
+    record_use "$storage" "$service" "$REPLY" "${lines[@]}"
   done
-  return 1
-}
-
-# Exits if the new image differs in one of `data_versions` from the one that has written the data. Does nothing while
-# the image is not on this host.
-require_same_data_version() {
-  local entry name pattern subject present wanted
-  local -A written=()
-  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] || return 0
-  [[ -z ${options[allow_init_change]} ]] || return 0
-  read_data_versions written
-  ((${#written[@]} > 0)) || return 0
-  for entry in "${data_versions[@]}"; do
-    read -r name pattern subject <<<"$entry"
-    present=${written[$name]-} wanted=${image_details[$image_id.env.$name]-}
-    if ! have_same_match "$pattern" "$present" "$wanted"; then
-      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
-        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
-        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
-    fi
-  done
-}
-
-# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
-have_same_match() {
-  local pattern=$1 first='' second=''
-  if [[ $2 =~ $pattern ]]; then
-    first=${BASH_REMATCH[0]}
-  fi
-  if [[ $3 =~ $pattern ]]; then
-    second=${BASH_REMATCH[0]}
-  fi
-  [[ $first == "$second" ]]
+  update_record "${path_of[data_versions]/<service>/$service}" # the new records replace it
 }
 
 # Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
@@ -3154,11 +3522,6 @@ die_of_init_change() {
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
     "$(name_init_option)"
-}
-
-name_init_option() {
-  printf %s "\`herdc deploy --skip-check $(quoted "$service=HERD7053")\`"
-  advice ' (--allow-init-change for this script)' ''
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
@@ -4426,12 +4789,32 @@ pause_between_checks() {
 
 # --- Explaining a failure ---
 
+readonly shown_log_lines=30
+
 # show_log NAME: prints the last output of a container and of its health check, without the secrets.
 show_log() {
-  local name=$1
+  local name=$1 text errors
+  text=$(container_message 30 logs --tail 300 "$name" | hide_secrets) || true
+  errors=$(head -n "-$shown_log_lines" <<<"$text" | select_errors)
+  if [[ -n $errors ]]; then
+    log_error "earlier errors of container $name:"
+    log_quoted <<<"$errors"
+  fi
   log_error "last log lines of container $name:"
-  container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
+  if [[ -n $text ]]; then
+    tail -n "$shown_log_lines" <<<"$text" | log_quoted
+  fi
   show_check_output
+}
+
+# Copies the last ten lines that state an error, because a supervisor such as Gunicorn buries the cause under its own
+# stack trace. Leaves out the indented frames, and the lines that differ from an earlier one only in their numbers.
+select_errors() {
+  awk '/^[^ \t]/ && tolower($0) ~ /error|exception|fatal|panic/ {
+    shape = $0
+    gsub(/[0-9]+/, "", shape)
+    if (!seen[shape]++) print
+  }' | tail -n 10
 }
 
 # Prints why the last check has failed, if it has.
@@ -4895,6 +5278,7 @@ check_message='' # why the last command of execute_check has failed
 # Runs all checks of the service. Its container, if it has one, must have been inspected.
 check_service_outcomes() {
   local id=${id_of[$service]-}
+  check_disks
   check_volume_space
   check_volume_contents
   report_unreferenced_connections
@@ -4905,6 +5289,20 @@ check_service_outcomes() {
   check_mounts "$id"
   check_guards "$id"
   declared_checks
+}
+
+# Reports each missing disk that no guard protects, and records those that a deployment has not.
+check_disks() {
+  local path
+  local -a paths
+  data_paths paths disk_path
+  for path in "${paths[@]}"; do
+    if find_missing_disk "$path"; then
+      report_check "$service" mount "$path" "$REPLY"
+    elif [[ -O ${path_of[records]} ]] && exists "$service"; then
+      (record_disk "$path") || true # a full disk must not prevent a status
+    fi
+  done
 }
 
 # check_guards ID: reports a data disk without which Docker would start an inspected container.
@@ -4969,7 +5367,8 @@ execute_check() {
 #   keep              Nothing differs.
 #   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
 #   reload            Its files differ, and it can load them after a signal.
-#   restart           It has stopped without completing, or its files differ and it cannot reload them.
+#   restart           It has stopped without completing, or its files differ and it cannot reload them. Or it would
+#                     get one of the previous two actions, but keeps crashing.
 #   replace           It needs a new container.
 #   adopt             The container is unmanaged. Reports call this `replace` too.
 #   add               There is no container.
@@ -5062,6 +5461,7 @@ decide_for_current() {
   find_network_drift "$id"
   find_firewall_drift
   find_accepted_losses
+  find_given_up_disks
   find_transience_changes
 
   if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
@@ -5077,6 +5477,12 @@ decide_for_current() {
     action='update in place'
   else
     action=keep
+  fi
+
+  # Only a restart resets Docker's count of the crashes, which would otherwise count against the change.
+  if [[ $action == reload || $action == 'update in place' ]] && is_crashing "$id"; then
+    action=restart
+    add_change 'state: crash loop'
   fi
 }
 
@@ -5708,6 +6114,7 @@ receive_volume_here() {
     empty_storage "$storage"
   fi
   forget_contents "$storage" # it may have had data here before
+  forget_uses "$storage"
   report_string storage "$storage"
   print_report volume "$name"
 }
@@ -6126,15 +6533,31 @@ undo_phase() {
     reloading)
       if [[ -n $has_wrong_files ]]; then
         log_error "$service was not reloaded with the previous files; $run_again"
+      elif has_crashed_since_noted "${id_of[$service]}"; then
+        restart_after_crash
       elif reload_service; then
         log "reloaded with the previous files"
       else
         log_error "could not verify that the service reloaded the previous files"
       fi
       ;;
+    updating)
+      if has_crashed_since_noted "${id_of[$service]}" && is_running_state "${container[${id_of[$service]}.state]}"; then
+        restart_after_crash
+      fi
+      ;;
     replacing) roll_back_replacement "$1" ;;
     adopting) roll_back_adoption "$1" ;;
   esac
+}
+
+# Docker counts crashes until the next manual start, so those of the undone change would count against what is restored.
+restart_after_crash() {
+  if change_container restart "$service"; then
+    log "restarted with the previous configuration"
+  else
+    log_error "failed to restart $service with the previous configuration; $run_again"
+  fi
 }
 
 # --- Replacements ---
@@ -6487,6 +6910,9 @@ describe_service() {
 
   if exists "$service"; then
     report_container "${id_of[$service]}"
+    if [[ -n ${HERD_SHOW_LOG-} ]]; then # the playbook has seen it crash
+      show_log "$service"
+    fi
   else
     report_string health absent
   fi
@@ -6586,6 +7012,7 @@ apply_action() {
     restore_name
   fi
   case $action in
+    reload | 'update in place') note_start "$id" ;;&
     reload | 'update in place' | restart) reconnect_networks "$id" ;;
   esac
   case $action in
@@ -6648,8 +7075,10 @@ restart() {
   else
     begin_phase starting
   fi
-  if has_inputs; then
+  if has_inputs || is_in_service "$id"; then
     change_container stop "$service" || abort "failed to stop container $service"
+  fi
+  if has_inputs; then
     install_inputs
   fi
   start_container "$service" || abort "failed to start container $service" "$?"
@@ -6861,7 +7290,7 @@ commit_action() {
   record_applied_settings "$id" || log_error "cannot write to ${path_of[state]%/*}"
   record_volumes rename
   record_anonymous_volumes "$id"
-  record_data_versions "$id"
+  (record_volume_uses "$id") || log_error "cannot record how $service uses its volumes"
   record_volume_contents
   if [[ $committed != keep:unchanged ]]; then
     flush_action "$id"

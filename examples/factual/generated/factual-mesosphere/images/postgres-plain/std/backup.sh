@@ -7,8 +7,8 @@
 #   postgres-backup fallback            Run `backup` unless the first member responds, whose host has the usual job
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
-#   postgres-backup restore             Restore the point in PG_RESTORE, or else the latest one, to /data, which must be
-#                                       empty. With --print-time, only print the time of that point.
+#   postgres-backup restore [POINT]     Restore that point, the one in PG_RESTORE, or else the latest one, to /data,
+#                                       which must be empty. After --print-time, only print the time of that point.
 #   postgres-backup guard               Fail if /data is empty, but there are backups. With --init, create an empty
 #                                       database instead. With --claim, make this copy the current one.
 #
@@ -135,14 +135,20 @@ print_restore_time() {
     time=$(jq --arg archived "$archived" '[.[-1].timestamp.start, ($archived | tonumber?)] | max' <<<"$backups")
   else
     time=$(date --date="$PG_RESTORE" +%s)
+    ((time >= $(jq '.[0].timestamp.stop' <<<"$backups"))) || die "$BACKUP_NAME has no backup from before $PG_RESTORE"
   fi
   echo "backup-time $time"
 }
 
-restore() { # [--print-time]
-  PG_RESTORE=${PG_RESTORE:-latest}
-  configure_pgbackrest
+restore() { # [--print-time] [POINT]
+  local prints_time=''
   if [[ ${1-} == --print-time ]]; then
+    prints_time=yes
+    shift
+  fi
+  PG_RESTORE=${1:-${PG_RESTORE:-latest}}
+  configure_pgbackrest
+  if [[ -n $prints_time ]]; then
     print_restore_time
   else
     [[ ! -e $data ]] || die "the volume is not empty; use \`herdc deploy --restore\`"

@@ -43,7 +43,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
-    registry.east.example.com:5000/mesos:d262ec95a5db15110b452a22e91b2dd1
+    registry.east.example.com:5000/mesos:31afa90620a048d06f52e156192a7ffa
   )
   host_names=(
     east-ops1:10.1.0.1

@@ -44,7 +44,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
-    farm.invalid/mesos:d262ec95a5db15110b452a22e91b2dd1
+    farm.invalid/mesos:31afa90620a048d06f52e156192a7ffa
   )
   host_names=(
     ops1:10.66.0.1

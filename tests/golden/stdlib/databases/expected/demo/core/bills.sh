@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:c41386944a4df069058b02667dbeda93
+    registry.example.com:5000/postgres:12e655d4eb1dc3d755bd39b4c716eb1f
   )
   host_names=(
     ops1:10.0.0.1

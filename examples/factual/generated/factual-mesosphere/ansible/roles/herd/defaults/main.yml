@@ -7,7 +7,11 @@ herd_wait: 120 # seconds that a service may take to become healthy, or a gate to
 herd_bundles: "{{ herd_tree }}/images/bundle" # written by `herdc build --images`
 herd_launch_host: "" # runs the launchers of Marathon and Chronos, instead of Marathon's first host
 
-# These override a safeguard, so pass them with -e for one run.
+# For restore.yml, which takes them only from -e.
+herd_volume: "" # the volume to restore
+herd_backup: "" # the ID of another backup than the latest one, or a time for PostgreSQL
+
+# These override a safeguard, so they count only if you pass them with -e.
 herd_take_over: [] # hosts to claim for this deployment
 herd_allow_data_change: [] # volumes whose present data a service may leave behind
 herd_replace: "" # the ID of a deployment to replace although the checkout lacks its commit

@@ -4,6 +4,7 @@ import json
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.herd import control
+from ansible.module_utils.herd.own_record import find_state_directory
 
 SETTINGS = {
     "tree": {"type": "str"},
@@ -26,6 +27,7 @@ SETTINGS = {
     "service_options": {"type": "dict"},
     "provision_options": {"type": "dict"},
     "launch_options": {"type": "dict"},
+    "set_overrides": {"type": "list", "elements": "str"},
 }
 
 
@@ -41,7 +43,8 @@ def main():
     )
     arguments = module.params
     if arguments["operation"] == "begin":
-        result = control.begin(control.Settings(is_dry_run=module.check_mode, **arguments["settings"]))
+        result = control.begin(control.Settings(is_dry_run=module.check_mode, state_directory=find_state_directory(),
+                                                **arguments["settings"]))
     else:
         result = control.advance(arguments["directory"], arguments["operation"], json.loads(arguments["answers"]))
     module.exit_json(**result)

@@ -17,14 +17,31 @@
           - herd_stored.herd_secrets.values() | map('string') | map('length') | min > 0
         quiet: true
 
-- name: Look up the connection, and the secrets in herd_secrets
+# Only -e outranks a fact, so emptying the overrides discards a value from any other source.
+- name: Look up the connection, the overrides, and the secrets in herd_secrets
   ansible.builtin.set_fact:
     herd_is_forced_local: >-
       {{ ansible_connection | default('') in ['local', 'ansible.builtin.local']
          and hostvars[inventory_hostname].ansible_connection is undefined }}
     herd_given_secrets: "{{ herd_strings | selectattr('value') | map(attribute='key') | list }}"
     herd_errors: [] # see vars/main.yml
+    herd_set_overrides: "{{ herd_overrides | dict2items | selectattr('value') | map(attribute='key') | list }}"
+    herd_take_over: []
+    herd_allow_data_change: []
+    herd_replace: ""
+    herd_break_lock: ""
+    herd_service_options: {}
+    herd_provision_options: {}
+    herd_launch_options: {}
   vars:
+    herd_overrides:
+      take_over: "{{ herd_take_over }}"
+      allow_data_change: "{{ herd_allow_data_change }}"
+      replace: "{{ herd_replace }}"
+      break_lock: "{{ herd_break_lock }}"
+      service_options: "{{ herd_service_options }}"
+      provision_options: "{{ herd_provision_options }}"
+      launch_options: "{{ herd_launch_options }}"
     herd_entries: "{{ herd_secrets | dict2items }}"
     herd_strings: "{{ herd_entries | selectattr('value', 'string') | list + herd_entries | selectattr('value', 'vault_encrypted') | list }}"
   no_log: true
@@ -54,6 +71,7 @@
       service_options: "{{ herd_service_options }}"
       provision_options: "{{ herd_provision_options }}"
       launch_options: "{{ herd_launch_options }}"
+      set_overrides: "{{ ansible_play_hosts | map('extract', hostvars, 'herd_set_overrides') | flatten | unique }}"
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false # the keyword would yield to the same variable in group_vars/all

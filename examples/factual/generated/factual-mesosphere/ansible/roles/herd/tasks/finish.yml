@@ -32,9 +32,10 @@
   ansible.builtin.import_tasks: control.yml
   vars: { herd_operation: end, herd_register: herd_releases }
 
-- name: Report the result # noqa: run-once[task]
+- name: Report the result
   ansible.builtin.debug:
     msg: "{{ herd_decision.lines }}"
-  when: herd_decision.lines | length > 0
+  when:
+    - herd_decision.lines | length > 0
+    - inventory_hostname == (herd_decision.reporter if herd_decision.reporter in ansible_play_hosts else ansible_play_hosts[0])
   failed_when: herd_decision.has_failed
-  run_once: true

@@ -64,6 +64,7 @@ apps_require_attribute=yes
 # The Mesos package. If the name is empty, Mesos must already be installed.
 package_name=aventer-mesos
 package_version=0.0-test
+package_release=bookworm
 package_source=''
 package_url=https://packages.invalid/aventer-mesos.deb
 package_sha256=3333333333333333333333333333333333333333333333333333333333333333

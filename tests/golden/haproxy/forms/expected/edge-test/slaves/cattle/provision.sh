@@ -59,6 +59,7 @@ apps_require_attribute=yes
 # The Mesos package. If the name is empty, Mesos must already be installed.
 package_name=''
 package_version=''
+package_release=''
 package_source=''
 package_url=''
 package_sha256=''

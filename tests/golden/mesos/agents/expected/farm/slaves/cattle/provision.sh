@@ -84,6 +84,7 @@ apps_require_attribute=yes
 # The Mesos package. If the name is empty, Mesos must already be installed.
 package_name=mesos
 package_version=1.11.0-2.0.1
+package_release=''
 package_source='https://repos.example.com/debian bookworm main extra'
 package_url=''
 package_sha256=''

@@ -2,6 +2,7 @@
 """Keeps an outdated checkout from undoing the deployed commit. files/ancestry.sh has the rule."""
 import base64
 import os
+import re
 import subprocess
 import tempfile
 from pathlib import Path
@@ -52,6 +53,9 @@ def check_ancestry(run: Run, revisions: list[str]) -> str:
         if result.returncode != 0:
             raise Refusal(*lines)
         run.notes += lines
+        commits = {commit for file in Path(directory, "deployed").iterdir()
+                   for commit in re.findall(rb"^running ([0-9a-f]{40,64})\r?$", file.read_bytes(), re.MULTILINE)}
+        run.deployed_commit = commits.pop().decode() if len(commits) == 1 else ""
         run.has_checked_ancestry = bool(revisions) and git("rev-parse", "--verify", "--quiet", "HEAD").returncode == 0
         file = Path(directory, "revision")
         return base64.b64encode(file.read_bytes()).decode() if file.exists() else ""

@@ -69,6 +69,7 @@ class Cluster:
         parts = [json.loads(self.read(path)) for path in self.paths_below(["ansible/cluster.d"])]
         part_of = {part["resources"][0]["name"]: part for part in parts}
         self.dependencies = {name: part["after"] for name, part in part_of.items()}
+        self.urls = [url for part in parts for url in part.get("urls", [])]
         start_order = graphlib.TopologicalSorter(self.dependencies).static_order()
         entries = [entry for entry in self.facts["resources"] if entry["kind"] == "setup"]
         entries += [entry for name in start_order if name in part_of for entry in part_of[name]["resources"]]

@@ -18,15 +18,19 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from . import plans, refusals
+from . import overrides, plans, refusals
 from .ancestry import check_ancestry
 from .cluster import Cluster, Refusal
+from .earlier_commit import advise_earlier_commit
 from .ledger_guards import check_ledger
+from .own_record import keep_own_record, read_own_record
 from .record_store import RecordStore
 from .removals import plan_removals
 from .reports import Members, Report, parse_reports, printable
 from .run import Examination, Run, Settings
 from .steps import find_steps, group_of
+from .summary import summarize_release
+from .way_back import describe_way_back
 
 __all__ = ["OPERATIONS", "Settings", "advance", "begin"]
 
@@ -45,7 +49,8 @@ def begin(settings):
     directory = Path(tempfile.mkdtemp(prefix="herd-ansible."))
     try:
         run = Run(Cluster(settings.tree), settings)
-        problems = list(refusals.find_invalid_inputs(run))
+        run.warnings += overrides.list_ignored(settings)
+        problems = [*overrides.list_refused(settings), *refusals.find_invalid_inputs(run)]
         if problems:
             raise Refusal(*problems)
         plans.plan_arrival(run, directory)
@@ -122,6 +127,7 @@ def admit(run, answers):
                     records[host] = (int(found[1]), found[2].split())
             if "herd:python missing" in lines:
                 lacking_python.append(host)
+    run.errors += overrides.advise_take_over(run.claimable, run.settings)
     if run.errors:
         return {}
 
@@ -150,7 +156,7 @@ def note_absent_host(run, answer, lines):
     else:
         run.errors.append(reason)
         if any(report["claimable"] for report in parse_reports("\n".join(lines))):
-            run.errors.append(f"To claim it for this deployment, pass `-e herd_take_over={host}`.")
+            run.claimable.append(host)
 
 
 # --- accept ---
@@ -167,12 +173,13 @@ def accept(run, answers):
     if run.errors:
         return {}
 
+    run.own_record = read_own_record(run)
     run.steps = find_steps(run)
     problems = check_ledger(run)
     problems += refusals.find_unsafe_changes(run)
     problems += plan_removals(run)
     if problems:
-        raise Refusal(*problems)
+        raise Refusal(*map(str, problems), *advise_earlier_commit(run, problems))
 
     run.notes += list_notes(run)
     run.omissions += list_missing_pins(run)
@@ -249,10 +256,12 @@ def list_missing_pins(run):
 def conclude(run, answers):
     """The answers are those of `judge` or `report`, and the calls that have stopped the rollout."""
     done, updated, stopped, failures = [], [], [], []
+    failed_hosts = {answer["item"] for answer in answers if answer["operation"] not in ("judge", "report")}
     for answer in answers:
         host = answer["item"]
         if answer["operation"] not in ("judge", "report"):
             run.errors += explain(answer)
+            run.failed_host = run.failed_host or host
             continue
         done += [(name, host) for name in answer["done"]]
         updated += [(host, name) for name in answer["updated"]]
@@ -267,15 +276,17 @@ def conclude(run, answers):
         return {}
 
     is_stopped = bool(run.errors)
+    record, records = RecordStore(run).finish(done, is_stopped)
+    keep_own_record(run, record)
     if is_stopped:
         run.errors += stopped
         places = [f"{name} on {host}" for host, name in sorted(updated)]  # Ansible's order of the hosts varies
-        run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. To go back, revert the commit "
-                          "and run the playbook.")
+        way_back = describe_way_back(run, record.ledger, failed_hosts)
+        run.errors.append(f"This run has updated {', '.join(places) or 'no service'}. {way_back}")
     elif failures:
+        run.failed_host = next(answer["item"] for answer in answers if answer["failures"])
         run.errors += [*failures, "All selected hosts have the new version, but the cluster is not healthy."]
 
-    records = RecordStore(run).finish(done, is_complete=run.is_complete and not is_stopped)
     for host, plan in run.plans.items():
         has_old_images = any(step.host == host and step.report["image"] for step in run.steps)
         has_old_images |= any(copy.host == host and not copy.launcher for copy in run.removals)
@@ -292,12 +303,19 @@ def end(run, answers):
 
 
 def summarize(run):
-    """Returns the `lines` of the report, and whether the run `has_failed`."""
+    """Returns the `lines` of the report, whether the run `has_failed`, and the host that is its `reporter`."""
+    has_failed = bool(run.errors or run.omissions)
     if run.errors and not run.is_accepted:
         lines = [*run.errors, "Nothing was changed."]
+    elif run.is_accepted and not has_failed:
+        lines = [*run.notes, *summarize_release(run)]
     else:
-        lines = [*run.notes, *run.omissions, *run.errors]
-    return {"lines": list(dict.fromkeys(map(printable, lines))), "has_failed": bool(run.errors or run.omissions)}
+        heading = [f"The release has failed on {run.failed_host}."] if run.failed_host else []
+        lines = [*run.notes, *run.omissions, *heading, *run.errors]
+    lines = [*run.warnings, *(overrides.name_variables(line, run.settings) for line in lines)]
+    # Ansible puts this host into the heading of the report, and counts a failure for it.
+    reporter = run.failed_host if run.failed_host in run.selected else run.selected[0]
+    return {"lines": list(dict.fromkeys(map(printable, lines))), "has_failed": has_failed, "reporter": reporter}
 
 
 OPERATIONS = {"admit": admit, "accept": accept, "conclude": conclude, "end": end}

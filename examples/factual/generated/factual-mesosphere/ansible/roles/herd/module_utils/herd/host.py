@@ -24,6 +24,7 @@ RETRY_SECONDS = 5
 FIRST_GATE_SECONDS = 2  # another host may need its update before a gate can open
 RETRY_GATE_SECONDS = 20  # in which the member that was updated before has usually caught up
 SHOWN_LOG_LINES = 8
+MAX_LOG_LINES = 70  # with the output of a container, which the scripts have already shortened
 
 
 class Failure(Exception):
@@ -54,6 +55,12 @@ class Answer:
         return Report(item for report in self.reports for item in report.items())
 
 
+def select_cause(log):
+    """Returns the end of a script's log. It includes the quoted output of a container, and two lines before that."""
+    quoted = next((position for position, line in enumerate(log) if line.startswith("  | ")), len(log))
+    return log[max(0, min(quoted - 2, len(log) - SHOWN_LOG_LINES)):][-MAX_LOG_LINES:]
+
+
 class Host:
     def __init__(self, plan):
         self.plan = plan
@@ -62,12 +69,12 @@ class Host:
         self.wait = plan["wait"]
         self.directory = Path(plan["directory"])
 
-    def attempt(self, *words, stdin=subprocess.DEVNULL, has_secrets=True):
+    def attempt(self, *words, stdin=subprocess.DEVNULL, has_secrets=True, shows_log=False):
         """Runs an operation. Without the secrets of this run, the scripts use the installed copies."""
         work = self.directory if has_secrets else self.directory / "without-secrets"
         command = ["bash", self.directory / "tree" / self.plan["script"], *self.plan["caller"], *map(str, words)]
         result = subprocess.run(command, stdin=stdin, capture_output=True, check=False,
-                                env={**os.environ, "HERD_WORK": str(work)})
+                                env={**os.environ, "HERD_WORK": str(work), "HERD_SHOW_LOG": "yes" if shows_log else ""})
         return Answer(result.returncode, result.stdout, result.stderr.decode(errors="replace"))
 
     def call(self, *words, accepted=(0,), **options):
@@ -81,8 +88,13 @@ class Host:
         checks = [f"{check['resource']} on {self.name} fails the check {check['name']}: {check['summary']}"
                   for check in of_kind(answer.reports, "check") if check["failed"]]
         log = [line for line in answer.log.split("\n") if line.strip()] or [f"exit status {answer.status}"]
-        return checks or [line if line.startswith(self.name) else f"{self.name}: {line}"
-                          for line in log[-SHOWN_LOG_LINES:]]
+        return checks or [line if line.startswith(self.name) else f"{self.name}: {line}" for line in select_cause(log)]
+
+    def require_unlocked(self, answer):
+        if answer.status == LOCKED:
+            lock = answer.summary
+            raise Failure(f"{self.name} is locked by {lock['user']}@{lock['machine']} since {lock['since']}. If that "
+                          f"deployment has ended, pass `-e herd_break_lock={lock['token']}`.")
 
     def write(self, name, contents_in_base64):
         (self.directory / name).write_bytes(base64.b64decode(contents_in_base64))
@@ -121,10 +133,7 @@ def check(host, archive, secrets=""):
     owner = "" if plan["is_dry_run"] else wanted["owner"]
     probe = host.call("probe", *plan["take_over"], owner, wanted["break_lock"], host.release, *wanted["entries"],
                       accepted=(0, LOCKED))
-    if probe.status == LOCKED:
-        lock = probe.summary
-        raise Failure(f"{host.name} is locked by {lock['user']}@{lock['machine']} since {lock['since']}. If that "
-                      f"deployment has ended, pass `-e herd_break_lock={lock['token']}`.")
+    host.require_unlocked(probe)
     result = {"reports": probe.reports}
     if wanted["keeps_record"]:
         result.update(read_record(host))
@@ -395,7 +404,8 @@ def verify(host):
         state = host.call("run_deployed", host.release, container["name"], "--status").summary
         has_ended = not state["running"] or int(state["restart_count"] or 0) > container["restart_count"]
         if has_ended and state["health"] != "completed" and not state["last_run"]:
-            raise Failure(f"{host.name}: {container['name']}: it has crashed after its update")
+            answer = host.attempt("run_deployed", host.release, container["name"], "--status", shows_log=True)
+            raise Failure(f"{host.name}: {container['name']}: it has crashed after its update", *host.explain(answer))
 
     host.call("verify_services", host.wait, *plan["changed_services"])
     host.call("verify_routes", host.wait, ",".join(plan["excused"]), *plan["proxies"])

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from .cluster import Refusal
 from .ledger import Comparison, Conflict, Entry, Ledger
+from .local_backups import guard_local_backups
 from .record import JsonRecord, LaterVersion
 from .record_store import RecordStore
 from .reports import printable
@@ -16,13 +17,16 @@ def check_ledger(run: Run) -> list[str]:
     if refusals := check_unreadable(run, store):
         raise Refusal(*refusals)
     run.recorded = sorted(store.before)
+    run.possible = sorted(store.possible.entries)
     notes = [f"{host}: it has left the source; unless you trust it, rotate the secrets that it had: "
              + ", ".join(sorted(names))
              for host, names in store.secrets.items() if names and host not in run.cluster.machines]
     run.notes += sorted(notes)
     guards = Guards(run, store)
-    return sorted({*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
-                   *guards.guard_reported_data()})
+    refusals = sorted({*guards.refuse_conflicts(), *guards.guard_blank_hosts(), *guards.guard_unexamined_hosts(),
+                       *guards.guard_reported_data()})
+    # The first advice for a conflict is a move, which would take the backups along.
+    return refusals or sorted(guard_local_backups(run, guards.starting, guards.new_previous))
 
 
 def check_unreadable(run: Run, store: RecordStore) -> list[str]:
@@ -50,7 +54,7 @@ def describe_loss(workload: str, volume: str, place: str, advice: str) -> str:
 
 
 def advise_option(volume: str) -> str:
-    return f"To go on without it, add {volume} to herd_allow_data_change."
+    return f"To go on without it, pass `--allow-data-change={volume}`."  # overrides.py turns that into the variable
 
 
 class Guards:
@@ -67,21 +71,52 @@ class Guards:
                            if report["service" if report["kind"] == "container" else "image"]]
         self.running = {(service, host) for service, host, _ in self.containers}
         self.starting = store.pending - self.running
-        # These hosts have lost what the record says about a service, as after a reinstallation. They have no copy that
-        # could make up for one that leaves.
-        self.blank = {(service, host) for service, host in self.starting if host not in store.copies}
-        self.before = {entry for entry in (*store.before, *self.list_unrecorded_data())
-                       if entry.kind != "host" or (entry.workload, entry.host) not in self.blank}
+        # The services that this run starts on a host where they are not running.
+        self.stopped = {step.name for step in run.steps
+                        if step.resource.kind == "service" and not step.resource.job and not step.report["running"]}
+        self.blank = {(service, host) for service, host in self.starting if self.is_blank(service, host)}
+        self.unrecorded = set(self.list_unrecorded_data(recorded))
+        # A blank host has no copy that could make up for one that leaves. Its data is lost, unless it turns up on
+        # another host.
+        turned_up = {(entry.workload, entry.name) for entry in self.unrecorded if entry.is_data}
+        self.before = self.unrecorded | {
+            entry for entry in store.before if (entry.workload, entry.host) not in self.blank
+            or not (entry.kind == "host" or (entry.is_data and (entry.workload, entry.name) in turned_up))}
         self.comparison = Comparison(run.cluster.tree, self.before, self.after, self.changeable)
 
-    def list_unrecorded_data(self) -> Iterator[Entry]:
-        """Yields that of the containers whose services no record knows, as after a run of their scripts by hand."""
-        for service, host, volumes in self.containers:
-            for volume in [] if service in self.known else map(printable, volumes):
+    def is_blank(self, service: str, host: str) -> bool:
+        """Tests whether a host without a container of a service was reinstalled, or is another machine now."""
+        declared = self.run.cluster.services.get(service)
+        is_taken_over = self.run.find_report(host, "host").action == "take over"
+        return host not in self.store.copies or bool(is_taken_over and declared and not declared.job)
+
+    def list_unrecorded_data(self, recorded: Ledger) -> Iterator[Entry]:
+        """Yields that of the containers whose services the record does not have on that host.
+
+        That happens after a run of their scripts by hand, or a swap of two addresses.
+        """
+        known = recorded.placements | self.store.possible.placements
+        strangers = [one for one in self.containers if one[2] and one[:2] not in known]
+        if strangers:  # a host may have been renamed
+            renames = Comparison(self.run.cluster.tree, recorded.entries, self.after)
+            known |= {(entry.workload, renames.follow(entry).host) for entry in recorded.of_kind("host")}
+        for service, host, volumes in strangers:
+            for volume in [] if (service, host) in known else map(printable, volumes):
                 yield Entry(service, "host", host=host)
                 if (service, host) not in self.after.placements:  # otherwise, its script compares the mounts
                     target, storage = self.mounts.get((host, volume), (volume, volume))
-                    yield Entry(service, "data", target, host, storage, volume)
+                    data = self.with_declared_owner(Entry(service, "data", target, host, storage, volume))
+                    # The records of an earlier herdc have no other trace of the containers that were not pruned.
+                    if ("leave", data.location) not in recorded.previous or data.workload in self.stopped:
+                        yield data
+
+    def with_declared_owner(self, data: Entry) -> Entry:
+        """Gives data to the deployed service that starts with its volume, if only the scripts have known its name."""
+        if data.workload not in self.known and data.workload not in self.after.workloads:
+            for mount in self.after.of_kind("data"):
+                if mount.name == data.name and mount.workload in self.known and mount.workload in self.stopped:
+                    return data._replace(workload=mount.workload, subject=mount.subject)
+        return data
 
     # --- Conflicts ---
 
@@ -104,6 +139,10 @@ class Guards:
         stays_on_scheduler = actual is not None and lost.is_on_scheduler and lost.site == actual.site
         return lost.is_data and not (stays_on_scheduler and self.after.workloads[expected.workload].subject == "job")
 
+    def lacks_container(self, data: Entry) -> bool:
+        is_mounted = any(host == data.host and storage == data.value for (host, _), (_, storage) in self.mounts.items())
+        return data.host in self.store.copies and not is_mounted and (data.workload, data.host) not in self.running
+
     def advise(self, conflict: Conflict) -> str:
         lost, expected, actual, option = conflict
         for action in "move", "restore":
@@ -122,10 +161,17 @@ class Guards:
             return f'add `previous {{ at = [{at}], data = "{action}" }}` to {volume}'
 
         is_between_hosts = actual and not actual.site and not lost.site and lost.host in self.run.cluster.machines
-        if is_between_hosts and lost.kind == "data" and expected.workload not in self.after.survivors:
-            advice += f"To take it along, {add_block('move')}, and run `herdc deploy`. "
+        if actual and lost in self.unrecorded and actual in self.before:
+            if expected.workload in self.stopped:  # otherwise, nothing suggests that this copy is the newer one
+                advice += (f"It was started there without a deployment, so that data may be the newest. To keep it, "
+                           f"let {expected.workload} run on {lost.host} with its data in {lost.value}, and add "
+                           f'`previous {{ at = ["{actual.location}"], data = "leave" }}` to the volume {actual.name}. ')
+        elif is_between_hosts and lost.kind == "data" and expected.workload not in self.after.survivors:
+            first = (f"first deploy {expected.workload} to {lost.host} with that data again, because a move needs its "
+                     "container. Then repeat this change, " if self.lacks_container(lost) else "")
+            advice += f"To take it along, {first}{add_block('move')}, and run `herdc deploy`. "
         return (f"{advice}If you copy it yourself, or it is not needed, {add_block('leave')}. "
-                f"Without an edit of the source, add {option} to herd_allow_data_change.")
+                f"Without an edit of the source, pass `--allow-data-change={option}`.")
 
     # --- Data that the records do not cover ---
 
@@ -176,4 +222,4 @@ class Guards:
             for volume in report["needed_volumes"]:
                 if name in added and name not in self.known:
                     yield describe_loss(name, volume, f"is on {report['scheduler']}",
-                                        f"Copy it yourself, and then add {volume} to herd_allow_data_change.")
+                                        f"Copy it yourself, and then pass `--allow-data-change={volume}`.")

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from .ledger import Entry, Ledger
 
 VERSION = 1
+POSSIBLE = "possible"  # the last column of the entries of `Record.possible`
 MAX_SERIAL = 2**32 - 1
 KINDS = ("workload", "host", "data", "unconfirmed", "port", "members", "fixed", "survivors", "exempt", "previous",
          "allow")
@@ -21,10 +22,12 @@ class Record(NamedTuple):
     serial: int
     ledger: Ledger
     secrets: dict[str, set[str]]  # the names of those that each host has ever had
+    possible: Ledger = Ledger()  # the workloads and the hosts of the containers that may exist besides those
 
 
 def write_record(record: Record) -> str:
     lines = [f"{entry}\n" for entry in record.ledger.entries]
+    lines += [f"{entry._replace(site=POSSIBLE)}\n" for entry in record.possible.entries]
     lines += ["\t".join([host, "secrets", *sorted(names)]) + "\n" for host, names in record.secrets.items()]
     body = "".join(sorted(lines))
     return f"{record.serial} v{VERSION} {hashlib.sha256(body.encode()).hexdigest()}\n{body}"
@@ -65,7 +68,9 @@ def parse_record(text_in_base64: str) -> Record:
             raise ValueError("the record has an invalid line")
         if not all(map(NAME.fullmatch, names)):
             raise ValueError("the record has an invalid name")
-    return Record(int(header[1]), Ledger(entries), secrets)
+    possible = {entry for entry in entries if entry.site == POSSIBLE and entry.kind in ("workload", "host")}
+    return Record(int(header[1]), Ledger(set(entries) - possible), secrets,
+                  Ledger(entry._replace(site="") for entry in possible))
 
 
 def names_in(entry: Entry) -> list[str]:
@@ -97,7 +102,13 @@ def merge_records(records: dict[str, Record], after: Ledger) -> Record:
                 entries.add(entry.with_kind("unconfirmed"))
     recorded = Ledger(entries)
     located = {locate_migrated(entry, recorded, after) for entry in entries}
-    return Record(latest.serial, Ledger(without_confirmed_duplicates(located)), secrets)
+    return Record(latest.serial, Ledger(without_confirmed_duplicates(located)), secrets, latest.possible)
+
+
+def remember_record(copy: Record) -> Record:
+    """Returns what still counts of the control node's copy once no host has a record: where the data was."""
+    return copy._replace(ledger=Ledger(entry for entry in copy.ledger.entries
+                                       if entry.kind not in ("unconfirmed", "fixed", "members")))
 
 
 def is_placement(entry: Entry) -> bool:

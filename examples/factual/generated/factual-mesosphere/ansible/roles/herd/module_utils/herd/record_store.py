@@ -5,8 +5,8 @@ from collections.abc import Iterable
 
 from .cluster import Resource
 from .ledger import Comparison, Entry, Ledger
-from .record import (MAX_SERIAL, Record, latest_of, merge_records, parse_record, without_confirmed_duplicates,
-                     write_record)
+from .record import (MAX_SERIAL, Record, latest_of, merge_records, parse_record, remember_record,
+                     without_confirmed_duplicates, write_record)
 from .run import Run
 
 Places = set[tuple[str, str]]  # workloads and hosts
@@ -32,6 +32,10 @@ class RecordStore:
             except ValueError as error:
                 self.unreadable[host] = error
         merged = merge_records(self.copies, self.after)
+        if not self.copies and run.own_record:
+            merged = remember_record(merge_records({"": run.own_record}, self.after))
+        self.serial = merged.serial
+        self.possible = merged.possible
         self.before = {entry for entry in merged.ledger.entries if not self.is_unstarted(entry)}
         self.secrets = merged.secrets
         for host in filter(run.cluster.group_of.__contains__, run.selected):
@@ -47,18 +51,48 @@ class RecordStore:
                 and f"{entry.workload}:{entry.value}" in self.run.examined[entry.host].unstarted)
 
     def prepare(self) -> dict[str, str]:
-        """Returns the record with the data that the steps can create, in Base64, for each host that needs it."""
-        return self.distribute(self.with_possible_data(), self.secrets, Progress(self, []), serial_step=1)
+        """Returns the record with what the steps can create, in Base64, for each host that needs it."""
+        record = Record(self.serial, Ledger(self.with_possible_data()), self.secrets, self.with_possible_containers())
+        return self.distribute(self.with_serial(record, step=1), Progress(self, []))
 
-    def finish(self, done: Iterable[tuple[str, str]], is_complete: bool) -> dict[str, str]:
-        """Works like `prepare` for the record after the `done` steps. `is_complete`: nothing was left out or failed."""
+    def finish(self, done: Iterable[tuple[str, str]], is_stopped: bool) -> tuple[Record, dict[str, str]]:
+        """Returns the record after the `done` steps, and what `prepare` would for it. A stopped run removes nothing."""
+        run = self.run
         progress, entries = Progress(self, done), self.with_possible_data()
-        renames = Comparison(self.run.cluster.tree, entries, self.after)
-        entries = progress.use_previous_lines(progress.apply_updates(entries, renames), renames)
+        renames = Comparison(run.cluster.tree, entries, self.after)
+        deployed = Ledger(progress.use_previous_lines(progress.apply_updates(entries, renames), renames))
         # An evicted host stays in the record until all others have locked it out.
         secrets = {host: names for host, names in self.secrets.items()
-                   if host in self.run.cluster.machines or not is_complete}
-        return self.distribute(entries, secrets, progress, serial_step=2)  # `prepare` may have used the next serial
+                   if host in run.cluster.machines or is_stopped or not run.is_complete}
+        possible = self.possible_after(deployed, progress.completed, self.list_leftovers(is_stopped))
+        record = self.with_serial(Record(self.serial, deployed, secrets, possible), step=2)  # `prepare` may have used 1
+        return record, self.distribute(record, progress)
+
+    def with_possible_containers(self) -> Ledger:
+        starting = self.pending & self.after.placements
+        hosts = [Entry(name, "host", host=host) for name, host in starting - Ledger(self.before).placements]
+        workloads = {self.after.workloads[name] for name, _ in starting} - self.before
+        return Ledger([*self.possible.entries, *hosts, *workloads])
+
+    def list_leftovers(self, is_stopped: bool) -> Places:
+        """Returns the undeclared containers that may outlast the run."""
+        run = self.run
+        silent = set(run.cluster.retired) - {*run.examined, *run.blank}
+        recorded = Ledger(self.before).placements | self.possible.placements
+        return {(name, host) for name, host in recorded if host in silent} | {
+            (copy.name, copy.host) for copy in run.copies
+            if not copy.launcher and (is_stopped or copy.has_data or copy not in run.removals)}
+
+    def possible_after(self, deployed: Ledger, completed: set[str], leftovers: Places) -> Ledger:
+        possible = self.with_possible_containers()
+        known = Ledger(self.before | possible.entries)
+        # The data of a container that no record knows counts until the change of its service has been accepted.
+        containers = {one for one in leftovers if one in known.placements or one[0] in completed}
+        containers = (containers | (possible.placements & self.after.placements)) - deployed.placements
+        services = {name for name, _ in containers}
+        workloads = {entry for entry in known.of_kind("workload") if entry.workload not in completed
+                     and (entry.workload in services or entry in self.after.entries)}
+        return Ledger([*(Entry(name, "host", host=host) for name, host in containers), *workloads - deployed.entries])
 
     def with_possible_data(self) -> set[Entry]:
         launched = {name for name, _ in self.pending}
@@ -66,12 +100,13 @@ class RecordStore:
             entry.with_kind("unconfirmed") for entry in self.after.of_kind("data") if entry not in self.before
             and (entry.workload in launched if entry.site else (entry.workload, entry.host) in self.pending)}
 
-    def distribute(self, entries: set[Entry], secrets: dict[str, set[str]], progress: "Progress",
-                   serial_step: int) -> dict[str, str]:
-        latest = latest_of(self.copies)
-        is_changed = not self.copies or entries != latest.ledger.entries or secrets != latest.secrets
-        serial = min(latest.serial + serial_step, MAX_SERIAL) if is_changed else latest.serial
-        text = base64.b64encode(write_record(Record(serial, Ledger(entries), secrets)).encode()).decode()
+    def with_serial(self, record: Record, step: int) -> Record:
+        if self.copies and write_record(record) == write_record(latest_of(self.copies)):
+            return record
+        return record._replace(serial=min(record.serial + step, MAX_SERIAL))
+
+    def distribute(self, record: Record, progress: "Progress") -> dict[str, str]:
+        text = base64.b64encode(write_record(record).encode()).decode()
         # A missing record shows that a host has lost its data, so it gets none until its services are deployed again.
         undeployed = self.after.placements - progress.places
         awaiting = {entry.host for entry in self.before if entry.is_data and entry.host not in self.copies

@@ -3,6 +3,7 @@
 import dataclasses
 
 from .cluster import Resource
+from .earlier_commit import Overlap, handover
 
 
 @dataclasses.dataclass
@@ -35,7 +36,13 @@ def plan_removals(run):
             if obstacle is None:
                 step.predecessors.append(copy)
             else:  # a stopped container would start again with its host
-                refusals.append(f"{copy} must stop before {step.name} starts on {step.host}, but {obstacle}.")
+                taken = find_taken_resource(copy, step)
+                refusals.append(Overlap(f"{copy} must stop before {step.name} starts on {step.host}, but {obstacle}.",
+                                        handover((copy.name, copy.host), (step.name, step.host), taken)))
+                is_single = copy.name in workloads_in(run.recorded)[1]
+                if taken.startswith("port ") and proxies_with_route(run, copy.name) and not is_single:
+                    refusals.append(f"If {step.name} gets another `host_port`, both can run until the routes have "
+                                    "moved, and no request fails.")
 
         if copy.host not in run.selected or not run.has_tag(copy.tags):
             run.notes.append(f"{copy} is no longer declared; a run without --limit and --tags removes it.")
@@ -64,9 +71,9 @@ def find_copies(run):
                 yield Copy(name, host, any(report["running"] for report in containers), has_data)
         if knows_containers(run, host) or host in run.blank or host in run.cluster.retired:
             continue
-        for workload, kind, _, recorded_host, *_ in run.recorded:
-            if kind == "host" and recorded_host == host and workload not in declared:
-                yield Copy(workload, host)
+        recorded = {entry.workload for entry in (*run.recorded, *run.possible)
+                    if entry.kind == "host" and entry.host == host}
+        yield from (Copy(name, host) for name in sorted(recorded.difference(declared)))
 
     for launcher in run.cluster.of_kind("launcher"):
         for host in launcher.selected_hosts:
@@ -89,28 +96,35 @@ def workloads_in(ledger):
 def find_heirs(run, copy):
     """Returns the workloads that take over the work of a copy: one with its name, or else new ones with its image."""
     images, _ = workloads_in(run.cluster.ledger.of_kind("workload"))
-    former_images, _ = workloads_in(run.recorded)
+    deployed, _ = workloads_in(run.recorded)
+    former_images, _ = workloads_in([*run.recorded, *run.possible])
     if copy.name in images:
         return [copy.name]
-    return [name for name in images if name not in former_images and images[name] == former_images.get(copy.name)]
+    return [name for name in images if name not in deployed and images[name] == former_images.get(copy.name)]
+
+
+def find_taken_resource(copy, step):
+    """Returns what the step needs of the copy, such as "port 80/tcp", or "". A volume comes before a port."""
+    blockers = step.report["blockers"] if step.host == copy.host else []
+    return max((one.split(" ", 1)[1] for one in blockers if one.startswith(f"{copy.name} ")), default="")
 
 
 def find_successors(run, copy):
-    """Returns the steps that must not run beside a copy. `guard_single_service` in herdc refuses the same changes."""
+    """Returns the steps that must not run beside a copy. leftovers.cpp in herdc is the twin of this rule."""
     if copy.launcher:
         return []
     images, singles = workloads_in(run.cluster.ledger.of_kind("workload"))
-    _, former_singles = workloads_in(run.recorded)
+    _, former_singles = workloads_in([*run.recorded, *run.possible])
     if copy.name in images:
         rivals = singles & {copy.name}
     elif copy.name in former_singles:  # if its image has changed with its name, it may have become any of them
-        rivals = singles.intersection(find_heirs(run, copy)) or singles
+        heir_images = {images[name] for name in singles.intersection(find_heirs(run, copy))}
+        rivals = {name for name in singles if images[name] in heir_images} or singles
     else:
         rivals = set()
 
     def is_successor(step):
-        takes_port = any(blocker.startswith(f"{copy.name} port ") for blocker in step.report["blockers"])
-        return (takes_port and step.host == copy.host) or (step.name in rivals and not step.report["running"])
+        return find_taken_resource(copy, step) or (step.name in rivals and not step.report["running"])
 
     services = [step for step in run.steps if step.resource.kind == "service" and not step.resource.job]
     return list(filter(is_successor, services))

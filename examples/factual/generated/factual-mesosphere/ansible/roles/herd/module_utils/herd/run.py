@@ -31,6 +31,8 @@ class Settings:
     service_options: dict = dataclasses.field(default_factory=dict)
     provision_options: dict = dataclasses.field(default_factory=dict)
     launch_options: dict = dataclasses.field(default_factory=dict)
+    set_overrides: list = ()  # those with a value from any source; the members above have only that of -e
+    state_directory: str = ""  # of herdc on the control node
 
 
 @dataclasses.dataclass
@@ -68,13 +70,19 @@ class Run:
         self.unreachable = []  # those that have not answered
         self.has_checked_ancestry = False
         self.revision = ""  # of this checkout, in Base64
+        self.deployed_commit = ""  # if the hosts agree on one
+        self.claimable = []  # the hosts that herd_take_over could claim
         self.is_accepted = False
         self.recorded = []  # the entries of the ledger that the hosts have recorded
+        self.possible = []  # those of the containers that may exist besides
+        self.own_record = None  # see own_record.py
         self.steps = []
         self.copies = []  # what the commit no longer has; see removals.py
         self.removals = []  # those that this run removes or stops
         self.notes = []
+        self.warnings = []  # unlike the notes, they are also shown with a refusal
         self.errors = []  # they stop the run
+        self.failed_host = ""  # on which the rollout or its result has failed
         self.omissions = []  # they only make it fail at its end
 
     # --- The selection ---

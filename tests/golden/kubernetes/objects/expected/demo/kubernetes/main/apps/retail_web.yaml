@@ -27,6 +27,14 @@ spec:
       port: 8081
       protocol: UDP
       targetPort: stats
+    - name: dns
+      port: 5353
+      protocol: TCP
+      targetPort: dns
+    - name: dns-udp
+      port: 5353
+      protocol: UDP
+      targetPort: dns-udp
   selector:
     app.kubernetes.io/instance: retail-web
     app.kubernetes.io/managed-by: herdc
@@ -190,8 +198,12 @@ spec:
               value: "8081"
             - name: PORT_STATS
               value: "8081"
+            - name: PORT3
+              value: "5353"
+            - name: PORT_DNS
+              value: "5353"
             - name: PORTS
-              value: "80,8080,8081"
+              value: "80,8080,8081,5353"
             - name: DB_PASSWORD
               valueFrom:
                 secretKeyRef:
@@ -221,6 +233,12 @@ spec:
               protocol: TCP
             - containerPort: 8081
               name: stats
+              protocol: UDP
+            - containerPort: 5353
+              name: dns
+              protocol: TCP
+            - containerPort: 5353
+              name: dns-udp
               protocol: UDP
           readinessProbe:
             failureThreshold: 3
