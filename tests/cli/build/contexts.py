@@ -205,8 +205,10 @@ class Contexts(Case):
         self.commit()
         assert_warnings(1)
         self.cluster(more=IMAGE.replace(" }", ', allow HERD7047 because "it is released monthly" }'))
+        self.assert_code(self.herdc("build"), 0)  # the playbook reads that line too
         assert_warnings(0)
         self.cluster(more=IMAGE)
+        self.assert_code(self.herdc("build"), 0)
         self.write("herd.signers", "")
         assert_warnings(0)
 

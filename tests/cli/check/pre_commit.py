@@ -190,6 +190,10 @@ class PreCommit(Repository, Project):
             self.assertEqual(output.count("[HERD"), 1, output)
             in_volume = re.search("`(previous [^`]*)` to volume `db-data`", output)[1]
             self.edit("volume db-data {", f"volume db-data {{ {in_volume},", source)
+            if action == "leave":  # only a move takes the local backups along
+                self.stage_build("shop")
+                in_service = re.search("`(change backups [^`]*)` to `db`", self.assert_refused("no backups"))[1]
+                self.edit('on       = "server2"', f'on       = "server2"\n  {in_service}', source)
             self.commit_build("shop")
             self.git("reset", "--hard", "HEAD~")
 
