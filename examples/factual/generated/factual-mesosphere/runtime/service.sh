@@ -6533,7 +6533,7 @@ undo_phase() {
     reloading)
       if [[ -n $has_wrong_files ]]; then
         log_error "$service was not reloaded with the previous files; $run_again"
-      elif has_crashed_since_noted "${id_of[$service]}"; then
+      elif has_crashed_since_noted "${id_of[$service]-}"; then
         restart_after_crash
       elif reload_service; then
         log "reloaded with the previous files"
@@ -6542,7 +6542,7 @@ undo_phase() {
       fi
       ;;
     updating)
-      if has_crashed_since_noted "${id_of[$service]}" && is_running_state "${container[${id_of[$service]}.state]}"; then
+      if has_crashed_since_noted "${id_of[$service]-}" && is_running_state "${container[${id_of[$service]}.state]}"; then
         restart_after_crash
       fi
       ;;
