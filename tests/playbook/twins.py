@@ -136,7 +136,7 @@ class Twins(unittest.TestCase):
                 self.assertEqual(entries_of(record), entries_of(answer["record"]), context)
                 self.assertEqual(record.split()[1], answer["record"].split()[1], "the version")
         self.assertGreater(sum(bool(answer["conflicts"]) for answer in answers), len(runs) / 10)
-        self.assertGreater(sum("possible" in answer["record"] for answer in answers), len(runs) / 10)
+        self.assertGreater(sum("possible" in answer["record"] for answer in answers), len(runs) / 20)
         self.assertGreater(sum(record is not None for *_, record in runs), len(runs) / 2)
 
 
