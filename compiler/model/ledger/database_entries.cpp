@@ -11,6 +11,7 @@
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog.h"
 
 namespace herdc::ledger {
 namespace {
