@@ -44,7 +44,7 @@ class DatabaseEntries {
                         .subject = subject,
                         .host = host,
                         .value = value,
-                        .name = code_text(catalog::init_variable_changed.code),
+                        .name = code_text(diagnostics::catalog::init_variable_changed.code),
                         .site = site,
                         .span = span});
   }
