@@ -6542,7 +6542,8 @@ undo_phase() {
       fi
       ;;
     updating)
-      if has_crashed_since_noted "${id_of[$service]-}" && is_running_state "${container[${id_of[$service]}.state]}"; then
+      if has_crashed_since_noted "${id_of[$service]-}" &&
+        is_running_state "${container[${id_of[$service]}.state]}"; then
         restart_after_crash
       fi
       ;;
