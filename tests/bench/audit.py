@@ -12,8 +12,9 @@ import sys
 import tarfile
 import tempfile
 from pathlib import Path
+from statistics import median
 
-from measure import HERDC, median, run
+from measure import HERDC, measure
 
 # The number and size of the files of each layer: a distribution, a dependency tree and one large file.
 LAYERS = [(10_000, 30_000), (50_000, 3_500), (1, 500_000_000)]
@@ -55,9 +56,9 @@ def main():
     with tempfile.TemporaryDirectory() as work:
         archive = write_archive(Path(work))
         size = os.path.getsize(archive)
-        pairs = [(run(["sha256sum", archive]), run([HERDC, "audit", archive], cwd=work)) for _ in range(RUNS)]
-    baseline, seconds = (median([result[0] for result in results]) for results in zip(*pairs))
-    memory = max(audit[1] for _, audit in pairs)
+        pairs = [(measure(["sha256sum", archive]), measure([HERDC, "audit", archive], cwd=work)) for _ in range(RUNS)]
+    baseline, seconds = (median([result.wall for result in results]) for results in zip(*pairs))
+    memory = max(audit.memory for _, audit in pairs)
     print(f"archive of {size / 1e9:.2f} GB, median of {RUNS} runs")
     print(f"sha256sum    {baseline:.2f} s")
     print(f"herdc audit  {seconds:.2f} s ({seconds / baseline:.2f} times), at most {memory:.0f} MiB")

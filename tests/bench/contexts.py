@@ -8,8 +8,9 @@ import pathlib
 import shutil
 import sys
 import tempfile
+from statistics import median
 
-from measure import HERDC, HERE, median, run
+from measure import HERDC, HERE, measure, run
 
 IGNORED_FILES, SOURCE_FILES, RUNS, LIMIT = 100_000, 200, 15, 1.5
 # None of the exceptions can apply inside node_modules, so there is no reason to list it.
@@ -41,7 +42,7 @@ def main():
         projects = [project(pathlib.Path(work, str(count)), count) for count in (1, IGNORED_FILES)]
         ratios = []
         for command in "check", "build":
-            rounds = [[run([HERDC, command, str(directory)])[0] for directory in projects] for _ in range(RUNS)]
+            rounds = [[measure([HERDC, command, str(directory)]).wall for directory in projects] for _ in range(RUNS)]
             small, large = (median(times) for times in zip(*rounds))
             ratios.append(large / small)
             print(f"{command}: {small:.3f} s with 1 ignored file, {large:.3f} s with {IGNORED_FILES}: "

@@ -33,7 +33,7 @@ def main():
         "definition": (0.1, lambda: client.ask("definition", SOURCE, name.end() + 1)),
         "completion": (1.5, lambda: client.ask("completion", SOURCE, name.end())),
     }
-    rounds = [[run([HERDC, "check", "--quiet", str(SOURCE)])[0], *(seconds(work) for _, work in requests.values())]
+    rounds = [[run([HERDC, "check", "--quiet", str(SOURCE)]).wall, *(seconds(work) for _, work in requests.values())]
               for _ in range(RUNS)]
     check, *times = (median(column) for column in zip(*rounds))
     print(f"herdc check: {check * 1000:.1f} ms")

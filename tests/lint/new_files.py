@@ -20,7 +20,7 @@ import style
 
 ROOT = style.ROOT
 OLDER_FILES = "tests/lint/older_files.txt"
-OLDER_COUNT = 2380  # Lower it with each entry that you delete. Never raise it.
+OLDER_COUNT = 2376  # Lower it with each entry that you delete. Never raise it.
 SETTINGS = "tests/lint/python.cfg"
 LINTERS = ["clang-tidy-22", "shellcheck", "flake8", "mypy"]
 
