@@ -75,7 +75,7 @@ void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& fac
   parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
     for (auto i = begin; i < end; ++i) files[i]->sha256 = sha256(files[i]->bytes);
   });
-  content.manifest.facts = {facts.herdc_version, facts.entry, facts.ordinals};
+  content.manifest.facts = {facts.herdc_version, facts.entry, facts.ordinals, {}, facts.ledger_lines};
   auto& listed = content.manifest.files;
   auto file = content.files.begin();
   for (const auto& [path, artifact] : tree.artifacts) {

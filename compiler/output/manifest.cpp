@@ -8,6 +8,7 @@
 
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/output/paths.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/git_text.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
@@ -206,13 +207,21 @@ bool lacks_a_file(const Directory& tree, const Manifest& manifest) {
 /// Renders the members of `files`. The general JSON writer would put the digest last, where adding the next
 /// entry touches it.
 std::string render_files(const Manifest& manifest) {
+  const auto& ledger_lines = manifest.facts.ledger_lines;
   std::map<std::string_view, std::string> by_owner;
   for (const auto& [path, file] : manifest.files) {
     auto& entries = by_owner[file.owner];
-    json::append_quoted(entries.append(entries.empty() ? "\n      " : ",\n      "), path);
+    const bool is_first = entries.empty();
+    json::append_quoted(entries.append(is_first ? "\n      " : ",\n      "), path);
     json::append_quoted(entries.append(": {\n        \"sha256\": "), file.sha256);
     entries.append(",\n        \"mode\": ").append(file.executable ? "\"0755\"" : "\"0644\"");
+    if (const auto line = ledger_lines.find(file.owner); is_first && line != ledger_lines.end()) {
+      json::append_quoted(entries.append(",\n        \"ledger\": "), line->second);
+    }
     entries.append("\n      }");
+  }
+  for (const auto& [owner, line] : ledger_lines) {
+    HERDC_ASSERT(by_owner.contains(owner), "a workload in the ledger must have a generated file");
   }
   std::map<std::string, std::string> members;  // by hash; a separator precedes the hashes that it starts
   for (int i = 0; i < 256; ++i) members[fmt::format("{:02x}", i)] = fmt::format("\"{:02x}\": {{}}", i);

@@ -24,6 +24,9 @@ struct ManifestFacts {
   /// Replacements for `Artifact::owner` where the emitted name differs from the name in the source:
   /// `app site["shop"]` becomes `app shop`. Renaming only the declaration then leaves the manifest unchanged.
   std::map<std::string, std::string> emitted_owners = {};
+  /// The lines of the ledger that have no file, by emitted owner. Each goes into the entry of its owner's
+  /// first file, where it merges like that file's digest. Only the playbook reads them.
+  std::map<std::string, std::string> ledger_lines = {};
 };
 
 struct ManifestEntry {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/backend/ledger/backend.h"
 #include "compiler/images/source_context.h"
 #include "compiler/model/jobs.h"
 #include "compiler/pipeline/default_environment.h"
@@ -118,6 +119,7 @@ output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& 
   for (const auto& [service, numbers] : cluster.model.ordinals) {
     for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
   }
+  facts.ledger_lines = ledger::manifest_lines(cluster.model);
   return facts;
 }
 

@@ -1,5 +1,6 @@
 #include "compiler/backend/ledger/backend.h"
 
+#include <iterator>
 #include <map>
 
 #include "compiler/formats/artifact/lines.h"
@@ -27,7 +28,24 @@ std::vector<Span> origins_of(const Entry& entry, const SpansByName& host_spans, 
   return origins;
 }
 
+/// Returns whether an entry declares an app, and is its only one.
+bool is_in_manifest(const Ledger& ledger, Ledger::const_iterator entry) {
+  const auto next = std::next(entry);  // `Kind::workload` sorts first
+  return entry->kind == Kind::workload && entry->subject == "app" &&
+         (next == ledger.end() || next->workload != entry->workload);
+}
+
 }  // namespace
+
+std::map<std::string, std::string> manifest_lines(const model::Model& model) {
+  std::map<std::string, std::string> lines;
+  if (model.of_kind(schema::BlockType::app).empty() || !topology::is_deployable(model)) return lines;
+  const auto ledger = ledger_of(model);
+  for (auto entry = ledger.begin(); entry != ledger.end(); ++entry) {
+    if (is_in_manifest(ledger, entry)) lines.emplace("app " + entry->workload, to_text(*entry));
+  }
+  return lines;
+}
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   if (!topology::is_deployable(input.model) || tree.is_too_large()) return;
@@ -38,8 +56,10 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
     on_spans.emplace(service->name, service.on().span());
   }
   std::map<std::string, std::map<std::string, std::vector<Span>>> lines;  // by workload, and sorted as text
-  for (const auto& entry : ledger_of(input.model)) {
-    lines[entry.workload].emplace(to_text(entry), origins_of(entry, host_spans, on_spans));
+  const auto ledger = ledger_of(input.model);
+  for (auto entry = ledger.begin(); entry != ledger.end(); ++entry) {
+    if (is_in_manifest(ledger, entry)) continue;
+    lines[entry->workload].emplace(to_text(*entry), origins_of(*entry, host_spans, on_spans));
   }
   for (const auto& [workload, own] : lines) {
     auto file = artifact::Lines(cluster.span).add(image::banner);

@@ -212,6 +212,22 @@ class ImagesAndServices(Repository):
         self.assertEqual((order.stdout, order.stderr), ("four three two web seed one api\n", ""))
 
 
+class StatelessApps(Apps):
+    def test_the_ledger_has_no_files_for_them_and_their_edits_merge(self):
+        app = ('app %s { image = std.debian.image, cpus = 0.1, memory = 64MiB, args = ["true"], '
+               'labels { team = "a" } }\n\n')
+        self.replace("cluster.herd", "# --- Policies ---", app % "aa" + app % "ab" + app % "ac" + "# --- Policies ---")
+        self.build()
+        self.commit()
+        self.assertEqual(list((self.directory / self.tree).glob("ledger/a[abc].tsv")), [])
+        owners = json.loads((self.directory / self.tree / "herd.manifest.json").read_text())["files"]
+        self.assertEqual(owners["app aa"]["marathon/aa.json"]["ledger"], "aa\tworkload\tapp\t-\tstd.debian.image")
+        self.assert_pairs_merge_cleanly({
+            **{name: ("cluster.herd", f"{name} {{ image = std.debian.image", f"{name} {{ image = std.debian.base")
+               for name in ("aa", "ab")},
+            "ac": ("cluster.herd", "app ac { ", "app ac { instances = 2, "), "new": add_row("news", "cata")})
+
+
 class Conflicts(Apps):
     def add_routes(self):
         self.branch("ours", add_row("blog", "new1"), self.remove_row("help"))

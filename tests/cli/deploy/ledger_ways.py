@@ -170,6 +170,11 @@ class Edits(Ways):
         self.start(APP)
         self.assert_conflict("HERD7036", "shop would run without", ("/srv/files", "/srv/new"))
 
+    def test_app_is_renamed_and_becomes_stateless(self):
+        """Only its image, which is in the manifest, shows that the new app is the old one."""
+        self.start(APP)
+        self.assert_conflict("HERD7036", "files", ("app shop {", "app shop2 {"), (', mounts { "/files" = files }', ""))
+
     def test_stale_previous_line(self):
         self.start(DATABASE.replace('on = "ops1"', 'on = "ops2"').replace('"/srv/rows"', LEAVE_ROWS),
                    [('on = "ops2"', 'on = ["ops1", "ops2"], replication = "independent"')])
