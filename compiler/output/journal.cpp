@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 
 #include "compiler/formats/artifact/advice.h"
@@ -14,6 +15,7 @@
 #include "compiler/support/base/parallel.h"
 #include "compiler/support/base/result.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::output {
 namespace {
@@ -195,8 +197,62 @@ Status put_directory(const Directory& tree, const Directory& stage, const std::s
   return !status && is_recovery && status.failure().error_number == ENOTEMPTY ? success() : status;
 }
 
+/// Makes the entries of `directories` below `root` durable. One that no longer exists is skipped, because the
+/// entries of its ancestor record that.
+Status sync_directories(const Directory& root, const std::set<std::string>& directories) {
+  for (const auto& path : directories) {
+    const auto directory = root.open_below(path);
+    const int error = directory ? 0 : directory.failure().error_number;
+    if (error == ENOENT || error == ENOTDIR) continue;
+    if (const auto status = directory ? directory->sync() : Status(directory.failure()); !status) {
+      return status;
+    }
+  }
+  return root.sync();
+}
+
+/// Makes the files `paths` durable, with their names in `root` and the directories between.
+Status sync_files(const Directory& root, const std::vector<std::string>& paths) {
+  std::set<std::string> directories;
+  for (const auto& path : paths) {
+    const auto file = root.open_regular(path);
+    if (!file) return file.failure();
+    if (platform::flush_file(file->get()) != 0) {
+      return platform::system_failure("sync", root.display_path(path));
+    }
+    directories.merge(directories_above(path));
+  }
+  return sync_directories(root, directories);
+}
+
+/// Makes the renames and removals of an applied journal durable.
+Status sync_applied(const Directory& tree, const Directory& stage, const Journal& journal) {
+  auto directories = directories_of(journal.writes);
+  directories.merge(directories_of(journal.removals));
+  directories.merge(directories_of(journal.directories));
+  for (const auto& [path, staged] : journal.directories) directories.insert(path);  // its `..` has changed
+  const auto status = sync_directories(tree, directories);
+  return status ? stage.sync() : status;
+}
+
+enum class Update {
+  small,     ///< waits only for its own files and directories
+  large,     ///< waits for the whole file system, including the data of other programs, in two calls
+  recovery,  ///< like `large`, because it is unknown what the interrupted build has waited for
+};
+
+Update update_for(const WriteJob& work) {
+  constexpr std::size_t max_small_update = 32;  // each file costs a flush of the disk
+  const auto& changes = work.comparison.changes;
+  const auto count =
+      changes.added.size() + changes.changed.size() + changes.modes.size() + changes.removed.size();
+  // The name of a new tree, and perhaps of the directories above it, must become durable too.
+  return work.tree != nullptr && count <= max_small_update ? Update::small : Update::large;
+}
+
 /// Applies a journal. Idempotent, so that it can be repeated after a crash.
-Status apply(const Directory& tree, const Directory& stage, const Journal& journal, bool is_recovery) {
+Status apply(const Directory& tree, const Directory& stage, const Journal& journal, Update update) {
+  const bool is_recovery = update == Update::recovery;
   for (const auto& [path, digest] : journal.removals) {
     if (const auto status = remove_file(tree, path, digest); !status) return status;
   }
@@ -217,12 +273,12 @@ Status apply(const Directory& tree, const Directory& stage, const Journal& journ
   for (const auto& [path, digest] : journal.removals) {
     if (const auto status = remove_empty_directories(tree, path); !status) return status;
   }
-  return tree.sync_file_system();
+  return update == Update::small ? sync_applied(tree, stage, journal) : tree.sync_file_system();
 }
 
 Status finish(const Directory& tree, const std::string& stage_name, const Directory& stage,
-              const Journal& journal, bool is_recovery) {
-  if (const auto status = apply(tree, stage, journal, is_recovery); !status) {
+              const Journal& journal, Update update) {
+  if (const auto status = apply(tree, stage, journal, update); !status) {
     return Failure{fmt::format("{}; `{}` is partially written; the next build will complete it",
                                status.failure().message, tree.display_path()),
                    status.failure().error_number};
@@ -279,6 +335,9 @@ class JournalBuilder {
     return std::move(journal_);
   }
 
+  /// Returns the files that `stage_all` has created, relative to the stage.
+  const std::vector<std::string>& staged_paths() const { return staged_paths_; }
+
  private:
   std::string next_name() { return std::to_string(count_++); }
 
@@ -301,8 +360,10 @@ class JournalBuilder {
                          const std::vector<StagedFile>& files) {
     auto& staged = journal_.directories[created];
     if (staged.empty()) staged = next_name();
-    auto below = stage_.make_below(staged + directory.substr(created.size()));
+    const auto path = staged + directory.substr(created.size());
+    auto below = stage_.make_below(path);
     if (!below) return below.failure();
+    for (const auto& file : files) staged_paths_.push_back(join_path(path, file.name));
     return create_files(std::move(*below).with_display_path(tree_.display_path(directory)), files);
   }
 
@@ -313,6 +374,7 @@ class JournalBuilder {
       const auto was = digest_at(tree_, path);
       if (!was) return was.failure();
       name = next_name();
+      staged_paths_.push_back(name);
       journal_.writes[path] = {name, file->sha256, *was};
     }
     return create_files(stage_, files);
@@ -322,15 +384,24 @@ class JournalBuilder {
   const Directory& tree_;
   const Directory& stage_;
   Journal journal_;
+  std::vector<std::string> staged_paths_;
   int count_ = 0;
 };
 
-/// Makes the journal durable. The rename is the commit point.
-Status commit(const Directory& stage, const Journal& journal) {
+/// Makes the journal and the files `staged` durable. The rename is the commit point.
+Status commit(const Directory& tree, const Directory& stage, const Journal& journal,
+              std::vector<std::string> staged, Update update) {
   if (const auto status = stage.create_file(draft_name, render_journal(journal), 0600); !status) {
     return status;
   }
-  if (const auto status = stage.sync_file_system(); !status) return status;
+  if (update == Update::small) {
+    staged.emplace_back(draft_name);
+    if (const auto status = sync_files(stage, staged); !status) return status;
+    // The tree has the name of this stage, and no longer that of an earlier one.
+    if (const auto status = tree.sync(); !status) return status;
+  } else if (const auto status = stage.sync_file_system(); !status) {
+    return status;
+  }
   if (const auto status = stage.rename_to(draft_name, stage, journal_name); !status) return status;
   return stage.sync();
 }
@@ -354,11 +425,15 @@ Status write_into(const WriteJob& work, const Directory& tree) {
   if (!stage) return stage.failure();
   const auto named = stage->directory().open_below("");
   if (!named) return named.failure();
-  const auto journal = JournalBuilder(work, tree, *named).stage_all();
+  JournalBuilder builder(work, tree, *named);
+  const auto journal = builder.stage_all();
   if (!journal) return journal.failure();
-  if (const auto status = commit(*named, *journal); !status) return status;
+  const auto update = update_for(work);
+  if (const auto status = commit(tree, *named, *journal, builder.staged_paths(), update); !status) {
+    return status;
+  }
   stage->keep();
-  return finish(tree, stage->name(), *named, *journal, false);
+  return finish(tree, stage->name(), *named, *journal, update);
 }
 
 /// Checks that each affected file is missing or has its old or its new contents. Reports the others.
@@ -394,7 +469,7 @@ Status recover_journal(const Directory& tree, const std::string& stage_name, Dia
                                stage->display_path(journal_name), journal.failure().message)};
   }
   if (!untouched(tree, *journal, sink)) return success();
-  return finish(tree, stage_name, *stage, *journal, true);
+  return finish(tree, stage_name, *stage, *journal, Update::recovery);
 }
 
 }  // namespace

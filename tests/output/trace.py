@@ -13,12 +13,12 @@ import sys
 from states import Checks, Scratch, run, skip
 
 
-def trace(program, scratch, name, *versions, version="two"):
+def trace(program, scratch, name, *versions, version="two", files="0"):
     output = os.path.join(scratch, name)
     for earlier in versions:
         run(program, output, earlier, check=True)
     log = output + ".strace"
-    result = run(program, output, version, before=["strace", "-y", "-s", "300", "-o", log])
+    result = run(program, output, version, files, before=["strace", "-y", "-s", "300", "-o", log])
     if result.returncode != 0:
         skip("strace cannot trace here: " + result.stderr.strip()[:200])
     with open(log) as file:
@@ -46,6 +46,37 @@ def journal_order(checks, lines):
     in_place = [n for n in renamed if n not in commit]
     checks.that(max(in_place) == manifest[0], "journal: the manifest comes last")
     checks.that(max(in_place) < synced[1] < end[0], "journal: it goes once all steps are on the disk")
+
+
+def synced(lines):
+    return {match[1] for match in map(re.compile(r"fsync\(\d+<([^>]*)>").match, lines) if match}
+
+
+def changed(lines):
+    """Returns the files that the calls write, and the directories whose entries they change."""
+    paths = set()
+    for line in lines:
+        if re.match(r"(write|mkdirat|renameat|unlinkat)\(|openat2\(.*O_CREAT", line):
+            paths.update(re.findall(r'(?:^\w+\(|", )\d+<(/[^>]*)>', line))
+    return paths
+
+
+def small_update(checks, lines):
+    """Without syncfs, each file and directory needs an fsync after its last change and before the next phase."""
+    checks.that(not places(lines, r"syncfs\("), "small update: it waits for no other program")
+    commit, = places(lines, r'renameat\(.*"journal.draft"')
+    end, = places(lines, r'unlinkat\(.*"journal"')
+    first_step = min(n for n in places(lines, r"(renameat|unlinkat)\(") if n > commit)
+    stage, = changed([lines[commit]])
+    checks.that(stage in synced(lines[commit:first_step]), "small update: no step before the journal is on the disk")
+    checks.that('"herd.manifest.json"' in lines[max(places(lines, r"renameat\("))],
+                "small update: the manifest comes last")
+    for what, phase in ("before the commit", lines[:commit]), ("before the journal goes", lines[first_step:end]):
+        checks.that(len(changed(phase)) > 5, f"small update: changes are found {what}")
+        for number, line in enumerate(phase):
+            for path in changed([line]) - synced(phase[number:]):
+                is_removed = what != "before the commit" and not os.path.isdir(path) and path != stage
+                checks.that(is_removed, f"small update: {path} is on the disk {what}", line)
 
 
 def confined(checks, lines, what):
@@ -76,9 +107,12 @@ def main():
     checks = Checks()
     with Scratch() as scratch:
         for what, lines in (("first build", trace(program, scratch, "first")),
-                            ("update", trace(program, scratch, "second", "one"))):
+                            ("large update", trace(program, scratch, "large", "one", files="40"))):
             journal_order(checks, lines)
             confined(checks, lines, what)
+        lines = trace(program, scratch, "small", "one")
+        small_update(checks, lines)
+        confined(checks, lines, "small update")
         untouched(checks, trace(program, scratch, "current", "two"))
     checks.end()
 

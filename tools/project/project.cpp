@@ -11,7 +11,11 @@ std::string path_in(const Project& project, std::string_view name) {
 }
 
 Status write_lock_file(const Project& project, const sema::Lock& lock) {
-  return platform::replace_file({project.root, std::string(pipeline::lock_file)}, sema::write_lock(lock));
+  const auto replaced =
+      platform::replace_file({project.root, std::string(pipeline::lock_file)}, sema::write_lock(lock));
+  if (!replaced) return replaced;
+  const auto directory = platform::Directory::open(project.root + "/.");  // the root may be a link
+  return directory ? directory->sync() : Status(directory.failure());
 }
 
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,

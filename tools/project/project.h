@@ -21,7 +21,7 @@ struct Project {
 /// Converts a path in the project to one relative to the working directory.
 std::string path_in(const Project& project, std::string_view name);
 
-/// Replaces the project's herd.lock.
+/// Replaces the project's herd.lock. The new file survives a power failure once this has succeeded.
 Status write_lock_file(const Project& project, const sema::Lock& lock);
 
 /// The choices that a compilation of a project depends on.
