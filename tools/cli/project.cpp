@@ -129,26 +129,34 @@ int exit_code_of(const CompiledProject& run) {
   return run.sink.has_errors() ? exit_findings : exit_success;
 }
 
-int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
+std::string render_diagnostics(const CompiledProject& run, const Options& options,
+                               const Environment& environment) {
   const auto list = pipeline::present(run.sink, run.compilation);
   const auto suppressed = options.verbose ? run.sink.suppressed_count() : 0;
-  environment.err << diagnostics::render_text(list, run.compilation.sources,
-                                              text_style(options, environment, run.root), suppressed);
+  return diagnostics::render_text(list, run.compilation.sources, text_style(options, environment, run.root),
+                                  suppressed);
+}
+
+int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
+  environment.err << render_diagnostics(run, options, environment);
   return exit_code_of(run);
 }
 
-int take_findings(ProjectCheck& check, const Options& options, Environment& environment) {
+int take_findings(ProjectCheck& check, const Options& options, Environment& environment,
+                  std::string* printed) {
   tools::merge_findings(check);
   diagnostics::Quota quota(options.limits.errors);
   std::vector<diagnostics::Diagnostic> list;
+  std::string text;
   for (const auto& [diagnostic, run] : check.found) {
     list.push_back(diagnostic);
     if (!quota.admit(diagnostic)) continue;
     const auto style = text_style(options, environment, run->root);
-    environment.err << diagnostics::render_text(diagnostic, run->compilation.sources, style) << "\n";
+    text += diagnostics::render_text(diagnostic, run->compilation.sources, style) + "\n";
   }
-  environment.err << quota.summary()
-                  << diagnostics::render_summary(list, options.verbose ? check.suppressed : 0);
+  text += quota.summary() + diagnostics::render_summary(list, options.verbose ? check.suppressed : 0);
+  environment.err << text;
+  if (printed != nullptr) *printed = std::move(text);
 
   int code = exit_success;
   for (const auto& run : check.runs) {

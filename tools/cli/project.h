@@ -44,10 +44,15 @@ std::string output_directory(const Project& project, const Options& options);
 int save_lock(const Project& project, const sema::Lock& lock, const sema::Lock& previous,
               const Options& options, Environment& environment);
 
+/// Returns the diagnostics of `run` as text for the terminal.
+std::string render_diagnostics(const CompiledProject& run, const Options& options,
+                               const Environment& environment);
 /// Prints the diagnostics of `run` and returns `exit_code_of(run)`.
 int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment);
 /// Prints the diagnostics of all environments, each once, and empties their sinks. Returns the exit status.
-int take_findings(ProjectCheck& check, const Options& options, Environment& environment);
+/// Stores the text in `printed` unless that is null.
+int take_findings(ProjectCheck& check, const Options& options, Environment& environment,
+                  std::string* printed = nullptr);
 /// Returns 2 for an unreadable entry file or an internal error, 1 for other errors, and 0 otherwise.
 int exit_code_of(const CompiledProject& run);
 /// Resolves the locations of `diagnostic` for a report. One without a location is attributed to `path`.

@@ -41,34 +41,39 @@ std::string answer(const FileSystem& files, const FileQuery& query) {
   return "";
 }
 
+void RecordingFileSystem::record(FileQuery query, const std::string& answer) const {
+  auto& known = answers_.emplace(std::move(query), answer).first->second;
+  if (known != answer) known = "changed during the build";
+}
+
 FileStatus RecordingFileSystem::status(const std::string& path) const {
   auto found = files_->status(path);
-  answers_.emplace(FileQuery{FileQuery::Kind::status, path}, text_of(found));
+  record({FileQuery::Kind::status, path}, text_of(found));
   return found;
 }
 
 Result<std::string> RecordingFileSystem::read(const std::string& path, std::uint64_t max_bytes) const {
   auto found = files_->read(path, max_bytes);
-  answers_.emplace(FileQuery{FileQuery::Kind::contents, path, max_bytes}, text_of(found));
+  record({FileQuery::Kind::contents, path, max_bytes}, text_of(found));
   return found;
 }
 
 Result<std::vector<std::string>> RecordingFileSystem::list(const std::string& path) const {
   auto found = files_->list(path);
-  answers_.emplace(FileQuery{FileQuery::Kind::names, path}, text_of(found));
+  record({FileQuery::Kind::names, path}, text_of(found));
   return found;
 }
 
 Result<std::string> RecordingFileSystem::read_part(const std::string& path, std::uint64_t offset,
                                                    std::size_t size) const {
   auto found = files_->read_part(path, offset, size);
-  answers_.emplace(FileQuery{FileQuery::Kind::part, path, size, offset}, text_of(found));
+  record({FileQuery::Kind::part, path, size, offset}, text_of(found));
   return found;
 }
 
 Result<std::string> RecordingFileSystem::read_link(const std::string& path) const {
   auto found = files_->read_link(path);
-  answers_.emplace(FileQuery{FileQuery::Kind::link, path}, text_of(found));
+  record({FileQuery::Kind::link, path}, text_of(found));
   return found;
 }
 
@@ -86,9 +91,29 @@ std::string cache_file_name(const std::string& cache_key) {
   return sha256(cache_key).substr(0, 2);
 }
 
-std::string digest_of(std::string text, const std::map<FileQuery, std::string>& answers,
-                      const CachedBuild& build) {
+/// Identifies the generated directories next to those of `build`, which can cause a note or an error.
+std::string describe_other_trees(const CachedBuild& build, const std::string& output_directory) {
+  const auto files = platform::DiskFileSystem::open(output_directory);
+  if (!files) return files.failure().message;
+  const auto names = files->list("");
+  if (!names) return names.failure().message;
+  std::string text;
+  for (const auto& name : *names) {
+    if (std::ranges::count(build.trees, name, &CachedBuild::Tree::name) > 0) continue;
+    const auto manifest = files->read(join_path(name, output::manifest_name), output::max_file_bytes);
+    if (manifest) text.append(name).append(nul).append(sha256(*manifest));
+  }
+  return text;
+}
+
+std::string digest_of(std::string text, const FileSystem& files,
+                      const std::map<FileQuery, std::string>& answers, const CachedBuild& build,
+                      const std::string& output_directory) {
   const auto add = [&](std::string_view word) { text.append(nul).append(word); };
+  add(files.location());
+  add(describe_other_trees(build, output_directory));
+  add(build.warnings);
+  add(build.notes);
   for (const auto& [query, answer] : answers) {
     add(std::string(1, static_cast<char>(query.kind)));
     add(std::to_string(query.max_bytes));
@@ -104,6 +129,8 @@ std::string digest_of(std::string text, const std::map<FileQuery, std::string>& 
 std::string write(const CachedBuild& build) {
   std::string text = "=" + build.digest;
   const auto add = [&](char kind, std::string_view word) { text.append(nul).append(1, kind).append(word); };
+  add('w', build.warnings);
+  add('r', build.notes);
   for (const auto& query : build.queries) {
     add('m', std::to_string(query.max_bytes));
     add('o', std::to_string(query.offset));
@@ -126,6 +153,8 @@ CachedBuild parse(std::string_view text) {
     const std::string word(text.substr(begin + 1, end - begin - 1));
     begin = end + 1;
     if (kind == '=') build.digest = word;
+    if (kind == 'w') build.warnings = word;
+    if (kind == 'r') build.notes = word;
     if (kind == 'm') std::from_chars(word.data(), word.data() + word.size(), max_bytes);
     if (kind == 'o') std::from_chars(word.data(), word.data() + word.size(), offset);
     if (kind == 's' || kind == 'c' || kind == 'n' || kind == 'p' || kind == 'l') {
@@ -154,24 +183,22 @@ std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std:
   auto build = parse(*text);
   std::map<FileQuery, std::string> answers;
   for (const auto& query : build.queries) answers.emplace(query, answer(files, query));
-  if (digest_of(key, answers, build) != build.digest) return std::nullopt;
+  if (digest_of(key, files, answers, build, output_directory) != build.digest) return std::nullopt;
   const bool all_match = std::all_of(build.trees.begin(), build.trees.end(), [&](const auto& tree) {
     return output::matches_disk(tree.files, output_directory, tree.name);
   });
   return all_match ? std::optional(std::move(build)) : std::nullopt;
 }
 
-void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree> trees,
+void cache_build(const RecordingFileSystem& files, CachedBuild build, const std::string& output_directory,
                  const std::vector<std::string>& arguments, const platform::Environment& environment) {
   const auto directory = platform::cache_directory(environment);
   if (environment.process_identity.empty() || directory.empty() || !platform::make_directories(directory)) {
     return;
   }
   const auto key = cache_key(arguments, environment);
-  CachedBuild build;
   for (const auto& [query, answer] : files.answers()) build.queries.push_back(query);
-  build.trees = std::move(trees);
-  build.digest = digest_of(key, files.answers(), build);
+  build.digest = digest_of(key, files, files.answers(), build, output_directory);
   (void)platform::replace_cache_file(directory + "/" + cache_file_name(key),
                                      write(build));  // a failure only slows down the next build
 }

@@ -40,8 +40,10 @@ class RecordingFileSystem : public FileSystem {
   const std::map<FileQuery, std::string>& answers() const { return answers_; }
 
  private:
+  void record(FileQuery query, const std::string& answer) const;
+
   std::unique_ptr<FileSystem> files_;
-  /// Keeps the first result if a file changes meanwhile.
+  /// A query that has had several results, because a file changed meanwhile, gets one that matches none.
   mutable std::map<FileQuery, std::string> answers_;
 };
 
@@ -54,17 +56,20 @@ struct CachedBuild {
   };
   std::vector<FileQuery> queries;
   std::vector<Tree> trees;
-  std::string digest;  ///< covers the command line, executable, inputs and outputs
+  std::string warnings;  ///< as they were printed before the results of the trees
+  std::string notes;     ///< as they were printed after them
+  std::string digest;    ///< covers the command line, executable, inputs and outputs
 };
 
-/// Returns the cached build for this command line if all its inputs and generated files are unchanged.
+/// Returns the cached build for this command line if all its inputs and generated files are unchanged, and so
+/// are the other generated directories in `output_directory`.
 std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std::string& output_directory,
                                              const std::vector<std::string>& arguments,
                                              const platform::Environment& environment);
 
-/// Stores a build in the cache, ignoring I/O errors. Call only if the build reported no diagnostics, because
-/// a cache hit does not repeat them.
-void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree> trees,
+/// Stores the trees, the warnings and the notes of `build` in the cache, ignoring I/O errors. Call only if
+/// repeating the build would write nothing and print the same messages.
+void cache_build(const RecordingFileSystem& files, CachedBuild build, const std::string& output_directory,
                  const std::vector<std::string>& arguments, const platform::Environment& environment);
 
 }  // namespace herdc::tools

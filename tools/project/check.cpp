@@ -221,8 +221,14 @@ void check_other_environments(const Project& project, const CompileSettings& set
 }
 
 ProjectCheck check_project(const Project& project, const CompileSettings& settings) {
+  auto check = compile_environments(project, settings, compile_project(project, settings));
+  merge_findings(check);
+  return check;
+}
+
+ProjectCheck compile_environments(const Project& project, const CompileSettings& settings,
+                                  std::unique_ptr<CompiledProject> first) {
   ProjectCheck result;
-  auto first = compile_project(project, settings);
   const bool covers_all = needs_environment(*first);
   result.environments = selected_environments(*first, settings);
   for (const auto& name : result.environments) {
@@ -236,7 +242,6 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
   } else if (settings.last == pipeline::Phase::artifacts) {
     check_other_environments(project, settings, *result.runs.front());
   }
-  merge_findings(result);
   return result;
 }
 

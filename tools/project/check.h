@@ -22,6 +22,10 @@ struct ProjectCheck {
 /// Compiles `project`. If it has environments and `settings` selects none, compiles each of them.
 /// Also reports conflicts between environments, unless `settings.last` stops the compilation early.
 ProjectCheck check_project(const Project& project, const CompileSettings& settings);
+/// Works like `check_project`, given the result `first` of `compile_project` with the same arguments, but
+/// leaves the diagnostics in the sinks; see `merge_findings`.
+ProjectCheck compile_environments(const Project& project, const CompileSettings& settings,
+                                  std::unique_ptr<CompiledProject> first);
 
 /// Reports to `run` what is wrong only in view of the other environments, which `others` has compiled: shared
 /// resources, retired hosts that none has, and the keys of the secrets. `others` may include `run`.

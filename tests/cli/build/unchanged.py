@@ -57,12 +57,14 @@ class Unchanged(Case):
         self.assertNotEqual(self.notes(), before, f"taken for the last build: {result}")
         return result
 
-    def recognised(self, *words):
+    def recognised(self, *words, trees=("demo",)):
         before, files = self.notes(), self.files()
         result = self.build(*words)
         self.assert_code(result, 0)
         self.assertEqual((self.notes(), self.files()), (before, files), f"compiled: {result}")
-        self.assertRegex(result.out, r"^generated/demo is up to date \(\d+ files\)\n$")
+        lines = "".join(rf"generated/{tree} is up to date \(\d+ files\)\n" for tree in trees)
+        self.assertRegex(result.out, f"^{lines}$")
+        return result
 
     def test_each_source(self):
         for name, text in SOURCES.items():
@@ -127,9 +129,37 @@ class Unchanged(Case):
 
     def test_warnings_are_said_each_time(self):
         self.write("cluster.herd", CLUSTER.replace("  env {", "  allow HERD4110 because \"a try\"\n  env {"))
-        first = self.build()
+        first = self.compiled()
         self.assertIn("warning[", first.err)
-        self.assertEqual(self.build().err, first.err)
+        self.assertEqual(self.recognised().err, first.err)
+        self.assertIn("\x1b[", self.compiled("--color=always").err)
+        self.write("cluster.herd", CLUSTER)
+        self.assertEqual(self.compiled().err, "")
+
+    def test_environments(self):
+        shutil.rmtree(self.directory / "generated")
+        staging = ('environment staging {\n  change ops { hosts = "test1", address = "10.1.0.1" }\n'
+                   '  change site { tmpfs = { "/t" = { size = 2GiB } } }\n}\n')
+        self.write("cluster.herd", CLUSTER + "environment default {}\n" + staging)
+        first = self.compiled()
+        self.assertIn("only in environment `staging`", first.err)
+        again = self.recognised(trees=("demo", "demo-staging"))
+        self.assertEqual(again.err, first.err)
+        (self.directory / "generated/demo-staging/core/site.sh").unlink()
+        self.assertIn("new      generated/demo-staging/core/site.sh", self.compiled().out)
+
+    def test_a_directory_that_is_no_longer_generated(self):
+        shutil.copytree(self.directory / "generated/demo", self.directory / "generated/demo-old")
+        self.assertIn("demo-old is no longer generated", self.compiled().err)
+        self.assertIn("demo-old is no longer generated", self.recognised().err)
+        shutil.rmtree(self.directory / "generated/demo-old")
+        self.assertEqual(self.compiled().err, "")
+
+    def test_restored_line_endings_are_reported_once(self):
+        script = self.directory / SCRIPT
+        script.write_bytes(script.read_bytes().replace(b"\n", b"\r\n"))
+        self.assertIn("HERD7029", self.build().err)
+        self.assertEqual(self.build().err, "")
 
     def test_suppressions_are_counted_on_request(self):
         allowed = '  allow HERD4110 because "a try" until "2030-01-01"\n  network = "host"\n  env {'

@@ -56,19 +56,18 @@ bool is_orphaned(const std::string& tree, const std::string& entry, const std::s
   return manifest && *manifest && (*manifest)->facts.entry == entry;
 }
 
-/// Prints a note for each orphaned directory. Returns true if there were any.
-bool report_orphaned(const Project& project, const pipeline::Compilation& c, const std::string& directory,
-                     Environment& environment) {
+/// Returns a note for each orphaned directory.
+std::string describe_orphans(const Project& project, const pipeline::Compilation& c,
+                             const std::string& directory, Environment& environment) {
   const auto files = environment.open(directory);
   const auto trees = files ? (*files)->list("") : Result<std::vector<std::string>>(files.failure());
-  bool any = false;
+  std::string notes;
   for (const auto& tree : trees ? *trees : std::vector<std::string>{}) {
     if (!is_orphaned(tree, project.entry, directory, c)) continue;
-    any = true;
-    environment.err << fmt::format("note: {}/{} is no longer generated; delete it once no host uses it\n",
-                                   directory, tree);
+    notes +=
+        fmt::format("note: {}/{} is no longer generated; delete it once no host uses it\n", directory, tree);
   }
-  return any;
+  return notes;
 }
 
 /// Reports one warning for all generated files whose line endings were converted.
@@ -83,14 +82,48 @@ void report_conversions(const tools::TreeOutcomes& outcomes, const Options& opti
           "commit the `.gitattributes` file of the generated directory, which turns the conversion off");
 }
 
-/// Caches the build if it reported nothing and left herd.lock unchanged.
-void update_cache(const CompiledProject& run, tools::TreeOutcomes outcomes,
-                  const tools::RecordingFileSystem& files, const Options& options,
-                  const Environment& environment) {
-  if (!run.sink.sorted().empty() || !(run.compilation.lock == run.compilation.lowered.lock)) return;
-  std::vector<tools::CachedBuild::Tree> trees;
-  for (auto& [tree, outcome] : outcomes) trees.push_back({tree, std::move(outcome.fingerprint)});
-  tools::cache_build(files, std::move(trees), options.line, environment);
+/// What a build has written and printed, for all of its environments.
+struct Built {
+  tools::TreeOutcomes outcomes;
+  std::vector<const CompiledProject*> runs;
+  std::string warnings;
+  bool has_lock_changed = false;
+};
+
+/// Returns what the output depends on, apart from files.
+std::vector<std::string> cache_arguments(const Options& options, const Environment& environment) {
+  auto arguments = options.line;
+  arguments.emplace_back(use_color(options, environment) ? "with color" : "without color");
+  return arguments;
+}
+
+/// Repeats the output of the last build if nothing has changed since. Returns whether it did.
+bool repeat_cached_build(const Project& project, const std::string& directory, const Options& options,
+                         Environment& environment) {
+  const auto last =
+      tools::find_cached_build(*project.files, directory, cache_arguments(options, environment), environment);
+  if (!last) return false;
+  environment.err << last->warnings;
+  for (const auto& tree : last->trees) {
+    show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
+                    environment);
+  }
+  environment.err << last->notes;
+  return true;
+}
+
+/// Caches the build, unless the next one has another herd.lock, or lacks the warning about line endings.
+void update_cache(Built built, std::string notes, const tools::RecordingFileSystem& files,
+                  const std::string& directory, const Options& options, const Environment& environment) {
+  if (built.has_lock_changed) return;
+  tools::CachedBuild build;
+  for (auto& [tree, outcome] : built.outcomes) {
+    if (!outcome.changes.converted.empty()) return;
+    build.trees.push_back({tree, std::move(outcome.fingerprint)});
+  }
+  build.warnings = std::move(built.warnings);
+  build.notes = std::move(notes);
+  tools::cache_build(files, std::move(build), directory, cache_arguments(options, environment), environment);
 }
 
 void check_locked(CompiledProject& run, const Options& options) {
@@ -107,20 +140,24 @@ bool completes_upgrade(const Project& project, const CompiledProject& run, const
          tools::sees_all_users(project, c, options.choices);
 }
 
-/// Writes the files of one compilation, and appends to `outcomes`. Returns the exit status.
-int write(const Project& project, CompiledProject& run, const std::string& directory,
-          tools::TreeOutcomes& outcomes, const Options& options, Environment& environment) {
+/// Writes the files of one compilation, and adds to `built`. Returns the exit status.
+int write(const Project& project, CompiledProject& run, const std::string& directory, Built& built,
+          const Options& options, Environment& environment) {
   check_locked(run, options);
   auto written = tools::write_generated(project, run, directory);
   if (written) report_conversions(*written, options, run.sink);
-  const int code = show_diagnostics(run, options, environment);
+  const auto text = render_diagnostics(run, options, environment);
+  environment.err << text;
   if (!written) return report_fatal(written.failure().message, environment);
-  if (code != exit_success) return code;
+  if (const int code = exit_code_of(run); code != exit_success) return code;
   for (auto& [tree, outcome] : *written) {
     show_outcome(outcome, fmt::format("{}/{}", directory, tree), options, environment);
-    outcomes.emplace_back(tree, std::move(outcome));
+    built.outcomes.emplace_back(tree, std::move(outcome));
   }
-  return code;
+  built.runs.push_back(&run);
+  built.warnings += text;
+  built.has_lock_changed |= !(run.compilation.lock == run.compilation.lowered.lock);
+  return exit_success;
 }
 
 /// Lists the files by kind after a first build. Later builds show only their changes.
@@ -143,20 +180,6 @@ void show_next_step(const tools::TreeOutcomes& outcomes, const Options& options,
       std::ranges::any_of(outcomes, [](const auto& tree) { return tree.second.wrote; })) {
     environment.err << "next: commit the generated files, and run `herdc deploy` to update the hosts\n";
   }
-}
-
-int write_and_cache(const Project& project, CompiledProject& run, const std::string& directory,
-                    const tools::RecordingFileSystem& files, const Options& options,
-                    Environment& environment) {
-  tools::TreeOutcomes outcomes;
-  const int code = write(project, run, directory, outcomes, options, environment);
-  if (code != exit_success) return code;
-  show_file_kinds(outcomes, {&run}, options, environment);
-  show_next_step(outcomes, options, environment);
-  if (!report_orphaned(project, run.compilation, directory, environment)) {
-    update_cache(run, std::move(outcomes), files, options, environment);
-  }
-  return code;
 }
 
 /// Prints the result of `--check` for one cluster. Returns true if its generated files are up to date.
@@ -209,9 +232,8 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
   return current && clean ? exit_success : exit_findings;
 }
 
-int compare_all_environments(const Project& project, const std::string& directory, const Options& options,
-                             Environment& environment) {
-  auto check = check_project(project, options, environment);
+int compare_all_environments(const Project& project, ProjectCheck& check, const std::string& directory,
+                             const Options& options, Environment& environment) {
   for (const auto& run : check.runs) {
     if (run->sink.has_errors()) continue;
     const auto checked = tools::check_builds(project, *run);
@@ -226,40 +248,50 @@ int compare_all_environments(const Project& project, const std::string& director
 }
 
 /// Builds each environment. Writes nothing if any of them has an error or a conflict.
-int write_all_environments(const Project& project, const std::string& directory, Options options,
-                           Environment& environment) {
-  auto check = check_project(project, options, environment);
+int write_all_environments(const Project& project, ProjectCheck& check, const std::string& directory,
+                           Built& built, Options options, Environment& environment) {
   for (const auto& run : check.runs) {
     if (run->sink.has_errors()) continue;
     check_locked(*run, options);
     const auto checked = tools::check_generated(project, *run, directory);
     if (!checked) return report_fatal(checked.failure().message, environment);
   }
-  if (const int code = take_findings(check, options, environment); code != exit_success) return code;
+  if (const int code = take_findings(check, options, environment, &built.warnings); code != exit_success) {
+    return code;
+  }
 
-  tools::TreeOutcomes outcomes;
-  std::vector<const CompiledProject*> written;
-  bool has_lock_changed = false;
   if (auto& first = *check.runs.front(); completes_upgrade(project, first, options)) {
     first.compilation.lowered.lock.has_open_ports = false;
   }
   for (std::size_t i = 0; i < check.runs.size(); ++i) {
     auto& run = check.runs[i];
-    if (has_lock_changed) {  // the first compilation would drop the new entries of the other environments
+    if (built.has_lock_changed) {  // the first compilation would drop the new entries of the other
+                                   // environments
       options.choices.environment = check.environments[i];
       run = compile_project(project, options, environment);
       if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
       run->sink.take_since(0);
     }
-    const int code = write(project, *run, directory, outcomes, options, environment);
+    const int code = write(project, *run, directory, built, options, environment);
     if (code != exit_success) return code;
-    written.push_back(run.get());
-    has_lock_changed |= !(run->compilation.lock == run->compilation.lowered.lock);
   }
-  show_file_kinds(outcomes, written, options, environment);
-  show_next_step(outcomes, options, environment);
-  report_orphaned(project, check.runs.front()->compilation, directory, environment);
   return exit_success;
+}
+
+/// Builds or compares the only environment, or the selected one.
+int build_one(const Project& project, CompiledProject& run, const std::string& directory, Built& built,
+              const Options& options, Environment& environment) {
+  if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
+  if (completes_upgrade(project, run, options)) run.compilation.lowered.lock.has_open_ports = false;
+  const auto ended = stopwatch(options, environment);
+  if (options.compare) {
+    const auto checked = tools::check_builds(project, run);
+    if (!checked) return report_fatal(checked.failure().message, environment);
+  }
+  const int code = options.compare ? compare_with_output(project, run, directory, options, environment)
+                                   : write(project, run, directory, built, options, environment);
+  if (ended) ended(options.compare ? "compare" : "write");
+  return code;
 }
 
 }  // namespace
@@ -271,36 +303,33 @@ int run_build(const Options& options, Environment& environment) {
     if (const int code = publish_images(*project, options, environment); code != exit_success) return code;
   }
   const auto directory = output_directory(*project, options);
-  if (!options.timings && !options.verbose && !options.compare) {
-    if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
-      for (const auto& tree : last->trees) {
-        show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
-                        environment);
-      }
-      return exit_success;
-    }
+  if (!options.timings && !options.compare &&
+      repeat_cached_build(*project, directory, options, environment)) {
+    return exit_success;
   }
   auto recording = std::make_unique<tools::RecordingFileSystem>(std::move(project->files));
   const auto& files = *recording;
   project->files = std::move(recording);
-  const std::shared_ptr<CompiledProject> run = compile_project(*project, options, environment);
-  environment.retained.push_back(run);
-  if (tools::needs_environment(*run)) {
-    return options.compare ? compare_all_environments(*project, directory, options, environment)
-                           : write_all_environments(*project, directory, options, environment);
-  }
-  tools::check_other_environments(*project, settings_of(options, environment), *run);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
-  if (completes_upgrade(*project, *run, options)) run->compilation.lowered.lock.has_open_ports = false;
-  const auto ended = stopwatch(options, environment);
-  if (options.compare) {
-    const auto checked = tools::check_builds(*project, *run);
-    if (!checked) return report_fatal(checked.failure().message, environment);
-  }
-  const int code = options.compare ? compare_with_output(*project, *run, directory, options, environment)
-                                   : write_and_cache(*project, *run, directory, files, options, environment);
-  if (ended) ended(options.compare ? "compare" : "write");
-  return code;
+
+  const auto settings = settings_of(options, environment);
+  auto first = tools::compile_project(*project, settings);
+  const bool covers_all = tools::needs_environment(*first);
+  const auto check =
+      std::make_shared<ProjectCheck>(tools::compile_environments(*project, settings, std::move(first)));
+  environment.retained.push_back(check);
+  Built built;
+  const int code =
+      !covers_all       ? build_one(*project, *check->runs.front(), directory, built, options, environment)
+      : options.compare ? compare_all_environments(*project, *check, directory, options, environment)
+                        : write_all_environments(*project, *check, directory, built, options, environment);
+  if (code != exit_success || options.compare) return code;
+
+  show_file_kinds(built.outcomes, built.runs, options, environment);
+  show_next_step(built.outcomes, options, environment);
+  auto notes = describe_orphans(*project, built.runs.front()->compilation, directory, environment);
+  environment.err << notes;
+  update_cache(std::move(built), std::move(notes), files, directory, options, environment);
+  return exit_success;
 }
 
 }  // namespace herdc::cli
