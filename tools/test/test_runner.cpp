@@ -79,13 +79,27 @@ TestResult result_of(const sema::TestBlock& test, const std::vector<Diagnostic>&
   return result;
 }
 
-/// Finds the test blocks without evaluating the project.
-std::vector<sema::TestBlock> find_tests(const pipeline::Inputs& inputs) {
+/// The tests of a project, and the environments of those that name none.
+struct TestSuite {
+  std::vector<sema::TestBlock> tests;
+  std::vector<std::string> environments;
+};
+
+/// Finds the test blocks and the environments without evaluating the project.
+TestSuite find_tests(const pipeline::Inputs& inputs) {
   SourceMap sources;
   DiagnosticSink ignored;  // the compilation reports these again
   const auto program =
       sema::load(inputs.entry, inputs.project, inputs.standard, sources, ignored, inputs.limits);
-  return sema::collect_symbols(program, ignored).project->tests;
+  const auto symbols = sema::collect_symbols(program, ignored);
+  TestSuite suite{symbols.project->tests, {}};
+  for (const auto* environment : symbols.project->environments) {
+    suite.environments.push_back(environment->name.text);
+  }
+  if (suite.environments.empty() || !inputs.choices.environment.empty()) {
+    suite.environments = {inputs.choices.environment};
+  }
+  return suite;
 }
 
 /// One run of a test, in one environment.
@@ -148,9 +162,8 @@ void run_variant(const TestVariant& variant, const pipeline::Inputs& inputs,
 
 }  // namespace
 
-TestRun run_tests(const pipeline::Inputs& inputs, const std::vector<std::string>& environments,
-                  const std::string& today) {
-  const auto tests = find_tests(inputs);
+TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today) {
+  const auto [tests, environments] = find_tests(inputs);
   TestRun run;
   std::vector<TestVariant> variants;
   for (std::size_t i = 0; i < tests.size(); ++i) {

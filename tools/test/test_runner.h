@@ -17,9 +17,8 @@ struct TestRun {
 /// Compiles the project once per combination of environment and parameters that its tests need, and runs
 /// the tests.
 ///
-/// A test that names no environment runs in each of `environments`. If there are several, its results are
-/// named "TEST (ENVIRONMENT)". `today` is the date for expiring suppressions, or "".
-TestRun run_tests(const pipeline::Inputs& inputs, const std::vector<std::string>& environments,
-                  const std::string& today);
+/// A test that names no environment runs in the one that `inputs` selects, or else in each. If there are
+/// several, its results are named "TEST (ENVIRONMENT)". `today` is the date for expiring suppressions, or "".
+TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today);
 
 }  // namespace herdc::tools

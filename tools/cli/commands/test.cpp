@@ -43,11 +43,7 @@ std::string render_results(const tools::TestRun& run, bool quiet) {
 int run_test(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
-  auto settings = settings_of(options, environment);
-  settings.last = pipeline::Phase::model;
-  const auto environments = selected_environments(*compile_project(*project, settings), settings);
-  const auto tests =
-      tools::run_tests(inputs_for(*project, *project->files, options), environments, options.today);
+  const auto tests = tools::run_tests(inputs_for(*project, *project->files, options), options.today);
   const auto& results = tests.results;
   if (results.empty()) {  // errors would otherwise go unnoticed
     auto check = check_project(*project, options, environment);
