@@ -112,6 +112,15 @@ class Client:
             self.receive()
         return self.diagnostics[path]
 
+    def save(self, path):
+        """Saves a buffer, and returns its diagnostics."""
+        path.write_text(self.texts[path])
+        self.notify("textDocument/didSave", {"textDocument": {"uri": path.as_uri()}})
+        self.diagnostics.pop(path, None)
+        while path not in self.diagnostics:
+            self.receive()
+        return self.diagnostics[path]
+
     def ask(self, method, path, offset=0, text=None, **params):
         """Sends a request about a position, after an edit if `text` is given."""
         before = b"" if text is None else self.edit(path, text)

@@ -131,6 +131,68 @@ class Diagnostics(Project):
         self.assertEqual(self.client.check(self.main, text.replace('because ""', 'because "a reason"')), [])
 
 
+class Typing(Project):
+    """A keystroke checks one environment. `production` has a warning of its own, and is not the first."""
+    TOO_LARGE = 'tmpfs = { "/t" = { size = 2GiB } }'
+    WARNED = PROJECT + ENVIRONMENTS.replace("change web { cpus", "change web { " + TOO_LARGE + ", cpus")
+
+    def found(self, text):
+        """Returns each diagnostic's code and the source that it marks."""
+        return [(one["code"], text[offset_of(text, one["range"]["start"]):offset_of(text, one["range"]["end"])])
+                for one in self.client.check(self.main, text)]
+
+    def test_a_new_error_of_another_environment_appears_on_saving(self):
+        text = PROJECT + ENVIRONMENTS
+        self.assertEqual(self.found(text), [])
+        self.assertEqual(self.found(text.replace('"ops1"', '"ops9"')), [])  # `staging` overrides it
+        found, = self.client.save(self.main)
+        self.assertIn("only in environment `production`", found["message"])
+        self.assertEqual(self.found(text), [])
+
+    def test_the_edited_environment_is_checked(self):
+        text = PROJECT + ENVIRONMENTS
+        self.found(text)
+        broken = text.replace("then 2", "then tow")
+        self.assertEqual([marked for _, marked in self.found(broken)], ["tow"])
+        self.assertEqual([marked for _, marked in self.found(broken.replace("2GiB", "3GiB"))], ["tow"])
+
+    def test_a_warning_of_another_environment_moves_with_its_source(self):
+        warning, = self.found(self.WARNED)
+        text = "# 😀\n\n" + self.WARNED
+        self.assertEqual(self.found(text), [warning])
+        self.assertIn("only in environment `production`", self.client.diagnostics[self.main][0]["message"])
+        self.assertIn(warning, self.found(text.replace("memory   = size", "memory   = siz")))
+        self.assertEqual(self.found(text), [warning])
+        action, = (one for one in self.client.ask("codeAction", self.main, context={"diagnostics": []},
+                                                  range=self.client.diagnostics[self.main][0]["range"])
+                   if "suppress" in one["title"])
+        self.assertRegex(self.client.edited(action["edit"])[self.main], r"production \{\n  allow ")
+        self.assertEqual(self.found(text.replace(self.TOO_LARGE + ", ", "")), [])
+
+    def test_a_warning_stays_until_no_environment_has_it(self):
+        text = (PROJECT + ENVIRONMENTS).replace("  greeting =", f"  {self.TOO_LARGE}\n  greeting =")
+        warning, = self.found(text)
+        self.assertEqual(self.found(text.replace("  size = 2GiB", "  change web { memory = 4GiB }")), [warning])
+
+    def test_a_suppression_that_another_environment_needs_is_no_warning(self):
+        (code, _), = self.found(self.WARNED)
+        text = f'allow {code} because "a test"\n' + self.WARNED
+        self.found(text)
+        self.assertEqual(self.client.save(self.main), [])
+        self.assertEqual(self.found(text + "\n"), [])
+
+    def test_contexts_are_read_on_saving(self):
+        self.write("app/Dockerfile", "FROM scratch\nCOPY . /\n")
+        self.write("app/notes", "nothing\n")
+        text = PROJECT + ('image app { dockerfile = "app/Dockerfile" }\n'
+                          'service api { image = app, on = ops, memory = 64MiB, cpus = 0.1 }\n')
+        before = self.found(text)
+        self.write("app/.env", "PASSWORD=hunter2hunter2\n")
+        self.assertEqual(self.found(text + "\n"), before)
+        self.assertIn("app/.env", str(self.client.save(self.main)))
+        self.assertEqual(len(self.found(text)), len(before) + 1)
+
+
 class Completion(Project):
     def items(self, marked, text=PROJECT):
         return {item["label"]: item for item in self.ask("completion", text + marked)}

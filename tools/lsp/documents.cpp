@@ -18,7 +18,7 @@ void Documents::close(const std::string& path) {
   entries_.erase(path);
 }
 
-std::string& Documents::text_of(const std::string& path) {
+const std::string& Documents::text_of(const std::string& path) {
   const auto found = workspace_.documents.find(path);
   if (found == workspace_.documents.end()) {
     throw RequestError{invalid_params, "the document is not an open file"};

@@ -22,10 +22,10 @@ class Documents {
  public:
   explicit Documents(Workspace& workspace) : workspace_(workspace) {}
 
-  /// Each takes the absolute path of a document. The caller invalidates the workspace after a change.
+  /// Each takes the absolute path of a document. The caller invalidates the workspace after the first two.
   void open(const std::string& path, std::string uri, std::string text);
   void close(const std::string& path);
-  std::string& text_of(const std::string& path);
+  const std::string& text_of(const std::string& path);
 
   /// Finds the project of the open document at the absolute `path`. A copy of a file of the standard library
   /// belongs to the project that was selected last.

@@ -30,7 +30,8 @@ struct Lens {
 /// that is affected by a change elsewhere, such as in a data file.
 std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after);
 
-/// Returns the `lenses` of each environment against the last commit, or none while the project has errors.
+/// Returns the `lenses` of each environment of `analysis` against the last commit, or none while the project
+/// has errors.
 std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& analysis);
 
 /// Summarizes what a deployment would do to the hosts, with the diagnostics of `herdc plan`. Returns "" if it

@@ -173,7 +173,7 @@ class Server {
         {"shutdown", &Server::shut_down},
         {"exit", &Server::exit},
         {"workspace/didChangeWatchedFiles", &Server::invalidate},
-        {"textDocument/didSave", &Server::invalidate},
+        {"textDocument/didSave", &Server::save},
         {"textDocument/didOpen", &Server::open},
         {"textDocument/didChange", &Server::change},
         {"textDocument/didClose", &Server::close},
@@ -201,6 +201,7 @@ class Server {
     has_snippets_ = has("/capabilities/textDocument/completion/completionItem/snippetSupport");
     has_annotations_ = has("/capabilities/workspace/workspaceEdit/changeAnnotationSupport") &&
                        has("/capabilities/workspace/workspaceEdit/documentChanges");
+    has_lens_refresh_ = has("/capabilities/workspace/codeLens/refreshSupport");
     return {{"capabilities", Json::parse(capabilities)},
             {"serverInfo", {{"name", "herdc"}, {"version", pipeline::version()}}}};
   }
@@ -236,16 +237,20 @@ class Server {
   }
 
   Json change(const Json& params) {
-    auto& text = text_of(params);
-    invalidate(params);
+    text_of(params);  // throws unless the document is open
+    is_stale_ = true;
     for (const auto& edit : params.at("contentChanges")) {
       // An edit without a range replaces the whole document.
-      const auto range = edit.value("range", Range{{}, {UINT32_MAX, 0}});
-      const auto begin = offset_of(text, range.start);
-      text.replace(begin, std::max(begin, offset_of(text, range.end)) - begin,
-                   edit.at("text").get<std::string>());
+      workspace_.edit(path_in(params), edit.value("range", Range{{}, {UINT32_MAX, 0}}),
+                      edit.at("text").get<std::string>());
     }
     return nullptr;
+  }
+
+  Json save(const Json& params) {
+    // A draft has the lenses of only one environment.
+    if (has_lens_refresh_) send({{"id", ++last_request_id_}, {"method", "workspace/codeLens/refresh"}});
+    return invalidate(params);
   }
 
   Json close(const Json& params) {
@@ -253,7 +258,7 @@ class Server {
     return invalidate(params);
   }
 
-  std::string& text_of(const Json& params) { return documents_.text_of(path_in(params)); }
+  const std::string& text_of(const Json& params) { return documents_.text_of(path_in(params)); }
 
   static std::uint32_t offset_in(const std::string& text, const Json& params) {
     return params.contains("position") ? offset_of(text, params["position"].get<Point>()) : 0;
@@ -302,7 +307,7 @@ class Server {
       by_uri[uri] = Json::array();
     }
     for (const auto& entry : entries) {
-      const auto& analysis = workspace_.analyze(entry);
+      const auto& analysis = workspace_.analyze_quickly(entry);
       for (const auto& shown : shown_diagnostics(analysis)) {
         by_uri[documents_.uri_in(analysis, shown.location.path)].push_back(describe(analysis, shown));
       }
@@ -316,7 +321,7 @@ class Server {
   Json code_actions(const Json& params) {
     const auto document = document_of(params);
     const auto range = params.at("range").get<Range>();
-    const auto& analysis = workspace_.analyze(document.entry);
+    const auto& analysis = workspace_.analyze_quickly(document.entry);
     auto actions = Json::array();
     for (const auto& shown : shown_diagnostics(analysis)) {
       const auto& [path, place] = shown.location;
@@ -486,7 +491,7 @@ class Server {
 
   Json code_lenses(const Json& params) {
     const auto document = document_of(params);
-    const auto& analysis = workspace_.analyze(document.entry);
+    const auto& analysis = workspace_.analyze_quickly(document.entry);
     auto result = Json::array();
     for (const auto& [location, title] : lenses_since_commit(workspace_, analysis)) {
       if (location.path == document.path) {
@@ -500,8 +505,9 @@ class Server {
   Workspace workspace_;
   Documents documents_{workspace_};
   std::set<std::string> published_;  ///< the URIs that have diagnostics
-  bool has_snippets_ = false, has_annotations_ = false;
-  bool is_stale_ = false;  ///< the published diagnostics are out of date
+  bool has_snippets_ = false, has_annotations_ = false, has_lens_refresh_ = false;
+  int last_request_id_ = 0;  ///< of the requests to the client
+  bool is_stale_ = false;    ///< the published diagnostics are out of date
   bool is_shut_down_ = false, has_exited_ = false;
 };
 

@@ -48,8 +48,12 @@ std::vector<ShownDiagnostic> shown_diagnostics(const Analysis& analysis) {
         !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic)) {
       continue;
     }
-    result.push_back({found, diagnostic.span.known() ? location_of(run->compilation.sources, diagnostic.span)
-                                                     : Location{analysis.project.entry, {}}});
+    const bool is_current = run == analysis.check.runs.front().get();  // only a draft has edits, and one run
+    const auto edits = is_current ? std::span<const Edit>() : std::span<const Edit>(analysis.edits);
+    auto location = diagnostic.span.known()
+                        ? follow(location_of(run->compilation.sources, diagnostic.span), edits).location
+                        : Location{analysis.project.entry, {}};
+    result.push_back({found, std::move(location), edits});
   }
   return result;
 }
@@ -75,7 +79,9 @@ std::vector<LocatedText> related_locations(const ShownDiagnostic& shown) {
   const auto& sources = run->compilation.sources;
   std::vector<LocatedText> related;
   for (const auto& note : diagnostic.notes) {
-    if (note.span.known()) related.push_back({location_of(sources, note.span), note.text});
+    if (note.span.known()) {
+      related.push_back({follow(location_of(sources, note.span), shown.edits).location, note.text});
+    }
   }
   return related;
 }
@@ -89,10 +95,13 @@ std::vector<QuickFix> quick_fixes(const ShownDiagnostic& shown) {
   std::vector<QuickFix> result;
   for (const auto& fix : fixes) {
     QuickFix resolved{fix.title, fix.safe};
+    bool is_outdated = false;
     for (const auto& edit : run->resolve_fix(fix).value_or(std::vector<diagnostics::Edit>{})) {
-      resolved.edits.push_back({location_of(run->compilation.sources, edit.span), edit.text});
+      const auto now = follow(location_of(run->compilation.sources, edit.span), shown.edits);
+      is_outdated |= now.is_edited;
+      resolved.edits.push_back({now.location, edit.text});
     }
-    if (!resolved.edits.empty()) result.push_back(std::move(resolved));
+    if (!resolved.edits.empty() && !is_outdated) result.push_back(std::move(resolved));
   }
   return result;
 }

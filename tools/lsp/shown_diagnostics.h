@@ -13,6 +13,7 @@ namespace herdc::lsp {
 struct ShownDiagnostic {
   const tools::CheckedDiagnostic& found;
   Location location;
+  std::span<const Edit> edits;  ///< since the compilation that found it
 };
 
 /// Returns the diagnostics that the project's settings select, or only the syntax errors of a file that is in

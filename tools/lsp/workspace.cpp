@@ -6,6 +6,8 @@
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/repository.h"
+#include "tools/lsp/draft.h"
+#include "tools/lsp/remembered_contexts.h"
 
 namespace herdc::lsp {
 
@@ -56,11 +58,29 @@ std::unique_ptr<tools::CompiledProject> compile_for_completion(const tools::Proj
   return tools::compile_project(project, settings);
 }
 
+void Workspace::invalidate() {
+  analyses_.clear();
+  disks_.clear();
+}
+
+void Workspace::edit(const std::string& path, Range range, std::string_view replacement) {
+  auto edit = apply_edit(documents.at(path), range, replacement);
+  for (auto& [entry, known] : analyses_) {
+    edit.replaced.path = relative_to(known.complete.project.root, path);
+    known.edits.push_back(edit);
+    known.draft.reset();
+  }
+}
+
 tools::Project Workspace::open(const std::string& entry, const Buffers& edits) const {
   const auto root = std::filesystem::path(entry).parent_path().string();
-  auto disk = platform::open_working_tree(root, environment_);
-  auto files =
-      std::make_unique<OverlayFileSystem>(disk ? std::move(*disk) : std::make_unique<MemoryFileSystem>());
+  auto& disk = disks_[root];
+  if (disk == nullptr) {
+    auto tree = platform::open_working_tree(root, environment_);
+    disk =
+        std::make_unique<RememberedContexts>(tree ? std::move(*tree) : std::make_unique<MemoryFileSystem>());
+  }
+  auto files = std::make_unique<OverlayFileSystem>(*disk);
   files->contents = edits;
   // A document outside the root counts only if it is a file of the same repository.
   for (const auto& [path, text] : documents) {
@@ -73,18 +93,39 @@ tools::Project Workspace::open(const std::string& entry, const Buffers& edits) c
 }
 
 Analysis& Workspace::analyze(const std::string& entry) {
-  if (const auto known = analyses_.find(entry); known != analyses_.end()) return known->second;
+  if (const auto known = analyses_.find(entry); known != analyses_.end()) {
+    if (known->second.edits.empty()) return known->second.complete;
+    analyses_.erase(known);
+  }
   auto project = open(entry);
   tools::CompileSettings settings;
   if (auto selection = tools::read_settings(*project.files)) settings.selection = std::move(*selection);
   auto check = tools::check_project(project, settings);
-  return analyses_.emplace(entry, Analysis{std::move(project), std::move(settings), std::move(check)})
-      .first->second;
+  return analyses_.emplace(entry, Known{{std::move(project), std::move(settings), std::move(check)}})
+      .first->second.complete;
+}
+
+const Analysis& Workspace::analyze_quickly(const std::string& entry) {
+  const auto found = analyses_.find(entry);
+  if (found == analyses_.end()) return analyze(entry);
+  auto& known = found->second;
+  const auto& complete = known.complete;
+  if (known.draft) return *known.draft;
+  if (known.edits.empty() || complete.check.runs.size() == 1) return analyze(entry);
+  // Changing the environment would lose what the earlier drafts have found.
+  const auto environment = choose_environment(complete.check, known.edits);
+  if (!environment || known.environment.value_or(*environment) != *environment) return analyze(entry);
+  known.environment = environment;
+
+  auto project = open(entry);
+  auto check = check_draft(project, complete.settings, *environment, complete.check, known.edits);
+  if (!check) return analyze(entry);
+  return known.draft.emplace(Analysis{std::move(project), complete.settings, std::move(*check), known.edits});
 }
 
 std::string Workspace::find_entry(const std::string& path) {
   const auto imports = [&](const std::string& entry) {
-    const auto& analysis = analyze(entry);
+    const auto& analysis = analyze_quickly(entry);
     return analysis.check.runs.front()
         ->compilation.sources.find(relative_to(analysis.project.root, path))
         .has_value();
@@ -99,7 +140,8 @@ std::string Workspace::find_entry(const std::string& path) {
     }
   }
   for (const auto& [other, text] : documents) {
-    if (other != path && other.ends_with(".herd") && imports(other) && declares_cluster(analyze(other))) {
+    if (other != path && other.ends_with(".herd") && imports(other) &&
+        declares_cluster(analyze_quickly(other))) {
       return other;
     }
   }

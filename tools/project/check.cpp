@@ -156,6 +156,12 @@ std::vector<CheckedDiagnostic> with_merged_pins(std::vector<CheckedDiagnostic> l
   return list;
 }
 
+std::vector<CheckedDiagnostic> take_merged(DiagnosticMerger& merger, std::size_t environments) {
+  auto found = merger.take(environments);
+  for (const auto severity : pipeline::pin_severities) found = with_merged_pins(std::move(found), severity);
+  return found;
+}
+
 using Runs = std::vector<std::unique_ptr<CompiledProject>>;
 
 std::vector<const CompiledProject*> pointers_to(const Runs& runs) {
@@ -251,10 +257,13 @@ void merge_findings(ProjectCheck& check) {
     merger.add(*check.runs[i], check.environments[i]);
     check.suppressed = std::max(check.suppressed, check.runs[i]->sink.suppressed_count());
   }
-  check.found = merger.take(check.runs.size());
-  for (const auto severity : pipeline::pin_severities) {
-    check.found = with_merged_pins(std::move(check.found), severity);
-  }
+  check.found = take_merged(merger, check.runs.size());
+}
+
+std::vector<CheckedDiagnostic> findings_of(const CompiledProject& run) {
+  DiagnosticMerger merger;
+  merger.add(run, "");
+  return take_merged(merger, 1);
 }
 
 bool needs_environment(const CompiledProject& run) {

@@ -39,6 +39,9 @@ void check_other_environments(const Project& project, const CompileSettings& set
 /// Sets `found` and `suppressed` again, after more has been reported to the sinks of the runs.
 void merge_findings(ProjectCheck& check);
 
+/// Returns the diagnostics that `merge_findings` would find if `run` were the only one.
+std::vector<CheckedDiagnostic> findings_of(const CompiledProject& run);
+
 /// Returns whether the project has environments, and none was selected for `run`. It has then compiled the
 /// default one, or has failed.
 bool needs_environment(const CompiledProject& run);
