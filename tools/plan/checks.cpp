@@ -167,9 +167,11 @@ std::vector<std::string> removed_workloads(const PlanContext& context) {
 ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
                             DiagnosticSink& sink, DiagnosticSink& old_sink) {
   const auto start = sink.mark();
-  auto resource_changes = compare(before, after);
+  backend::Transition transition{before, after};
+  auto resource_changes = compare(before, after, transition);
   auto moves = extract_moves(before, after, resource_changes);
-  const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
+  const PlanContext context{
+      std::move(transition), resource_changes, sink, old_sink, backend::engines(), scope};
   check_resources(context);
   check_ledgers(context);
   auto needs_planner = check_playbook_refusals(context);
@@ -190,9 +192,11 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
 void check_without_ledgers(const Revision& before, const Revision& after, const backend::PlanScope& scope,
                            DiagnosticSink& sink, DiagnosticSink& old_sink) {
   const auto start = sink.mark();
-  auto resource_changes = compare(before, after);
+  backend::Transition transition{before, after};
+  auto resource_changes = compare(before, after, transition);
   extract_moves(before, after, resource_changes);
-  const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
+  const PlanContext context{
+      std::move(transition), resource_changes, sink, old_sink, backend::engines(), scope};
   check_resources(context);
   drop_changes_on_deleted_hosts(context, resource_changes);
   apply_suppressions(after.model, used_suppressions(context), start, sink);

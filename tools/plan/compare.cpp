@@ -298,11 +298,10 @@ bool is_covered_by_parent(const Resource* before, const Resource* after, const R
   const auto& either = before != nullptr ? *before : *after;
   const auto* parent = backend::kind_of(either).part_of;
   if (parent == nullptr || (before != nullptr && after != nullptr)) return false;
-  return std::ranges::any_of(pairs, [&](const auto& row) {
-    const auto& [kind, name, host] = row.first;
-    return kind == parent->name && name == either.name && row.second.first != nullptr &&
-           row.second.second != nullptr;
-  });
+  const std::string kind(parent->name);
+  return std::any_of(
+      pairs.lower_bound({kind, either.name, ""}), pairs.lower_bound({kind, either.name + '\0', ""}),
+      [](const auto& row) { return row.second.first != nullptr && row.second.second != nullptr; });
 }
 
 /// Changes to generated files that no property accounts for. They are shown with the resource that owns the
@@ -467,12 +466,12 @@ std::string_view to_text(Action action) {
   return "";
 }
 
-std::vector<ResourceChange> compare(const Revision& before, const Revision& after) {
+std::vector<ResourceChange> compare(const Revision& before, const Revision& after,
+                                    const backend::Transition& transition) {
   const auto changed = changed_files(before.tree, after.tree);
   const auto old = state_of(before, changed), now = state_of(after, changed);
   const Explainer explainer(before, after);
   const auto groups = groups_of_hosts(after, before), old_groups = groups_of_hosts(before, after);
-  const backend::Transition transition{before, after};
   const auto notes = address_notes(transition.host_renames, groups);
   std::vector<ResourceChange> resource_changes;
   const auto pairs = pair_up(old, now);

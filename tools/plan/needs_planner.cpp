@@ -100,8 +100,10 @@ bool gets_new_version(const backend::PlanContext& context, const std::string& na
 
 void find_lost_routes(const backend::PlanContext& context, Descriptions& found) {
   for (const auto proxy : model::all<model::ProxyView>(context.after.model)) {
-    const RouteTable old(backend::route_table_of(context.before.tree, proxy->name));
-    const RouteTable now(backend::route_table_of(context.after.tree, proxy->name));
+    const auto old_lines = backend::route_table_of(context.before.tree, proxy->name);
+    const auto lines = backend::route_table_of(context.after.tree, proxy->name);
+    if (old_lines == lines) continue;
+    const RouteTable old(old_lines), now(lines);
     for (const auto& requests : divide_requests(old, now)) {
       const auto before = old.find(requests);
       const auto after = now.find(requests);

@@ -47,8 +47,9 @@ struct Revision : backend::Revision {
 };
 
 /// Returns a resource change for each resource of either revision, sorted by action (most disruptive first),
-/// kind, name and host.
-std::vector<ResourceChange> compare(const Revision& before, const Revision& after);
+/// kind, name and host. `transition` is that of the same revisions.
+std::vector<ResourceChange> compare(const Revision& before, const Revision& after,
+                                    const backend::Transition& transition);
 
 /// Returns whether both clusters have a host with the same name and address.
 bool share_a_host(const model::Model& before, const model::Model& after);

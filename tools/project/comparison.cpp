@@ -185,14 +185,14 @@ bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
 /// that shares a machine with `now`.
 std::optional<Traced> trace_renamed(const Project& baseline, const std::string& from,
                                     CompileSettings settings, const CompiledProject& failed,
-                                    const CompiledProject& now, Notes& notes) {
+                                    const CompiledProject& now, Notes& notes, Tracer compile) {
   constexpr std::string_view kind = "environment ";
   const auto chosen = settings.choices.environment;
   const auto there = names_of(now.compilation.program);
   for (const auto& [name, place] : names_of(failed.compilation.program)) {
     if (!name.starts_with(kind) || there.contains(name)) continue;
     settings.choices.environment = name.substr(kind.size());
-    auto traced = trace(baseline, settings);
+    auto traced = compile(baseline, settings);
     if (traced.run->sink.has_errors() || !share_a_host(*traced.run, now)) continue;
     const auto subject = chosen.empty() ? "the project" : fmt::format("environment `{}`", chosen);
     notes.push_back(fmt::format("{} is compared with `{}` in {}, which has the same hosts", subject,
@@ -258,6 +258,10 @@ Traced trace(const Project& project, const CompileSettings& settings) {
   return traced;
 }
 
+Traced compile_untraced(const Project& project, const CompileSettings& settings) {
+  return {{}, compile_project(project, settings)};
+}
+
 Result<Project> open_committed(const Project& project, const std::string& revision, Notes& notes,
                                platform::Environment& environment) {
   auto files = platform::open_revision(project.root, revision, notes, environment);
@@ -274,12 +278,12 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
 }
 
 Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
-                        const CompiledProject& now, Notes& notes) {
+                        const CompiledProject& now, Notes& notes, Tracer compile) {
   settings.tolerates_harm = true;  // or the commit that removes the harm would be compared with nothing
   if (baseline.files->status(baseline.entry).kind == FileKind::missing) {
     return empty_baseline(baseline.entry + " does not exist in " + from, notes);
   }
-  auto traced = trace(baseline, settings);
+  auto traced = compile(baseline, settings);
   if (!traced.run->sink.has_errors()) return traced;
   // The errors may come from a --param or an environment that the baseline does not declare yet.
   auto again = settings;
@@ -287,7 +291,7 @@ Traced compile_baseline(const Project& baseline, const std::string& from, Compil
   const bool is_new_environment = reports(*traced.run, catalog::unknown_environment.code);
   const bool had_environments = reports(*traced.run, catalog::environment_needed.code);
   if (is_new_environment || had_environments) {
-    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes)) {
+    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes, compile)) {
       return std::move(*renamed);
     }
     again.choices.environment = "";
@@ -299,7 +303,7 @@ Traced compile_baseline(const Project& baseline, const std::string& from, Compil
         fmt::format("{} does not declare environment `{}`", from, settings.choices.environment), notes);
   }
   if (again.choices == settings.choices && !had_environments) return traced;
-  traced = trace(baseline, again);
+  traced = compile(baseline, again);
   if (needs_environment(*traced.run) && (is_new_environment || had_environments)) {
     return empty_baseline(from + " declares only other environments", notes);
   }
@@ -319,12 +323,14 @@ bool note_outdated_output(const Project& baseline, const std::string& from, cons
     const auto root = join_path(output_directory, cluster.tree.name);
     const auto path = join_path(root, output::manifest_name);
     const auto text = baseline.files->read(path, output::max_file_bytes);
-    DiagnosticSink unread;
-    const auto committed = text ? output::parse_manifest(*text, path, unread) : std::nullopt;
-    if (!committed) continue;
-
+    if (!text) continue;
     output::Content content;
     output::fill(content, cluster.tree, facts_of(baseline, cluster));
+    if (*text == content.manifest_text) continue;
+
+    DiagnosticSink unread;
+    const auto committed = output::parse_manifest(*text, path, unread);
+    if (!committed) continue;
     const auto owners = owners_of_differences(content.manifest, *committed);
     if (owners.empty()) continue;
     is_outdated = true;

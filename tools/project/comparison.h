@@ -13,6 +13,9 @@ struct Traced {
   std::unique_ptr<CompiledProject> run;
 };
 Traced trace(const Project& project, const CompileSettings& settings);
+/// Leaves the provenance empty, which is faster. Only the explanations of a plan need it, and not its checks.
+Traced compile_untraced(const Project& project, const CompileSettings& settings);
+using Tracer = Traced (*)(const Project& project, const CompileSettings& settings);
 
 /// Notes that tell the user about surprises in what was compared.
 using Notes = std::vector<std::string>;
@@ -23,9 +26,9 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
                                platform::Environment& environment);
 
 /// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
-/// entry file or has only unrelated environments.
+/// entry file or has only unrelated environments. `compile` is `trace` or `compile_untraced`.
 Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
-                        const CompiledProject& now, Notes& notes);
+                        const CompiledProject& now, Notes& notes, Tracer compile = &trace);
 
 /// Compares the generated files of `baseline` with `run`, its compilation. Both sides of a plan are compiled
 /// by this herdc, so only this shows what an upgrade changes. Returns true after adding a note with the

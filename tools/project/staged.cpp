@@ -261,7 +261,7 @@ class Baseline {
   /// Compiles the baseline of `now`. The result may have errors.
   Result<Traced> compile(const CompileSettings& settings, const CompiledProject& now, Notes& notes) const {
     files_->take_failure();  // the checks do not depend on what was read after the last compilation
-    auto traced = compile_baseline(*project_, revision_, settings, now, notes);
+    auto traced = compile_baseline(*project_, revision_, settings, now, notes, &compile_untraced);
     if (const auto failure = files_->take_failure()) return cannot_compare(failure->message);
     if (traced.run->sink.has_errors() && !gaps_.empty()) return cannot_compare(join(gaps_, "; "));
     std::ranges::copy(gaps_, std::back_inserter(notes));
@@ -316,7 +316,7 @@ Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
                          notes);
   }
   use_recorded_digests(*before.run);
-  Traced after{.origins = {}, .run = std::move(run)};  // only the explanations of a preview need origins
+  Traced after{.origins = {}, .run = std::move(run)};
   for (const auto& cluster : compare(before, after, {})) {
     if (cluster.removed.empty()) continue;
     const auto* remover = cluster.needs_planner.empty()

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 
 #include "compiler/backend/api/deployment.h"
 #include "compiler/backend/api/secret_state.h"
@@ -352,15 +353,19 @@ struct ServiceAccess {
 
 void add_service(const Container& container, const image::Context* image, const std::vector<Word>& cluster,
                  const ServiceAccess& access, const backend::TreeDiff& compared, backend::State& state) {
-  const bool changed = access.may_differ || differs(container, compared) ||
-                       (image != nullptr && (image->source != nullptr || !image->parents.empty()));
-  const Flags flags(container);
+  const bool changed = access.may_differ || differs(container, compared);
+  const bool depends_on_checkout = image != nullptr && (image->source != nullptr || !image->parents.empty());
+  const auto flags = changed ? std::optional<Flags>(container) : std::nullopt;
   auto restrictions = changed ? restriction_properties(container, cluster) : std::vector<Property>();
   if (access.property) restrictions.push_back(*access.property);
   for (const auto& row : container.rows) {
     Resource resource{
         "service", container.service, row.host, container.source->span, container.gate.has_value(), {}};
-    if (changed) resource.properties = properties_at(container, image, flags, restrictions, row, compared);
+    if (changed) {
+      resource.properties = properties_at(container, image, *flags, restrictions, row, compared);
+    } else if (depends_on_checkout) {
+      add_image(container, image, resource.properties);
+    }
     state.push_back(std::move(resource));
   }
 }

@@ -158,7 +158,9 @@ PlanSide trace_environments(const Project& project, const tools::CompileSettings
   }
   std::vector<const CompiledProject*> runs;
   for (const auto& name : side.environments) {
-    side.traces.push_back(trace(project, in_environment(settings, name)));
+    const bool is_first = first.run != nullptr && name == model::default_environment;
+    side.traces.push_back(is_first ? std::exchange(first, {})
+                                   : trace(project, in_environment(settings, name)));
     runs.push_back(side.traces.back().run.get());
   }
   for (const auto& traced : side.traces) tools::check_conflicts(project, *traced.run, runs);
