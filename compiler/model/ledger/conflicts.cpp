@@ -171,10 +171,12 @@ std::vector<const Entry*> missing_in(std::vector<const Entry*> holdings,
 
 std::vector<Conflict> conflicts(const Ledger& before, const Ledger& after,
                                 const std::set<std::string>& changeable_volumes) {
+  if (before == after) return {};  // as for most changes
   return Comparison(before, after, changeable_volumes).run();
 }
 
 std::vector<Handover> handovers(const Ledger& before, const Ledger& after) {
+  if (before == after) return {};
   std::vector<Handover> found;
   auto old_holdings = holdings_by_host(before);
   for (const auto& [host, now] : holdings_by_host(after)) {

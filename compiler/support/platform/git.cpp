@@ -11,6 +11,7 @@
 #include "compiler/support/base/file_hash.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/git_object.h"
 #include "compiler/support/platform/git_process.h"
 #include "compiler/support/platform/repository.h"
 
@@ -21,6 +22,8 @@ namespace fs = std::filesystem;
 
 /// The size at which `Environment::run` truncates output.
 constexpr std::uint64_t max_git_output = 16u << 20;
+
+constexpr std::uint64_t max_small_file = 1u << 20;
 
 constexpr std::string_view nul("\0", 1);
 
@@ -211,9 +214,21 @@ class RevisionFileSystem : public FileSystem {
   /// Returns true if the working copy hashes to the object in the revision. Line-ending conversion then
   /// causes no difference.
   bool is_checked_out(const std::string& path) const {
+    if (is_stored_as_checked_out(path)) return true;
     if (!is_in_checkout(path)) return false;
     if (!checked_out_.contains(path)) compare_with_checkout(path);
     return checked_out_[path];
+  }
+
+  /// Returns true if the working copy of a small file has the very bytes of its object. That is the usual
+  /// case, and needs no process.
+  bool is_stored_as_checked_out(const std::string& path) const {
+    const auto file = files_.find(path);
+    if (checkout_ == nullptr || file == files_.end() || file->second.status.size > max_small_file) {
+      return false;
+    }
+    const auto bytes = checkout_->read(path, file->second.status.size);
+    return bytes && is_blob_of(file->second.object, *bytes);
   }
 
   bool is_in_checkout(const std::string& path) const {
@@ -223,14 +238,14 @@ class RevisionFileSystem : public FileSystem {
   /// Hashes `path` and the small visited files after it in one git process, because a build context can have
   /// thousands.
   void compare_with_checkout(const std::string& path) const {
-    constexpr std::size_t max_files = 200, max_size = 1 << 20;
+    constexpr std::size_t max_files = 200;
     const auto first = files_.find(path);
     std::vector<std::string> words = {"hash-object", "--"}, paths;
     for (auto file = first; file != files_.end() && paths.size() < max_files; ++file) {
       const auto& [name, entry] = *file;
       if (entry.repository != first->second.repository || checked_out_.contains(name)) break;
       if (file != first &&
-          (!visited_.contains(name) || entry.status.size > max_size || !is_in_checkout(name))) {
+          (!visited_.contains(name) || entry.status.size > max_small_file || !is_in_checkout(name))) {
         continue;
       }
       words.push_back(entry.path);

@@ -7,6 +7,7 @@
 
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/git_object.h"
 #include "compiler/support/platform/repository.h"
 
 namespace herdc::platform {
@@ -232,16 +233,11 @@ std::map<std::string, GitIndex::Blob> GitIndex::blobs_below(const std::string& d
 
 bool GitIndex::has_contents(const std::string& path, const Blob& blob, std::string_view bytes) const {
   if (blob.kind != FileKind::regular) return false;
-  const auto is_stored = [&](std::string_view contents) {
-    constexpr std::size_t sha1_digits = 40;
-    const auto object = fmt::format("blob {}{}{}", contents.size(), '\0', contents);  // git-hash-object(1)
-    return blob.object == (blob.object.size() == sha1_digits ? sha1(object) : sha256(object));
-  };
-  if (is_stored(bytes)) return true;
+  if (is_blob_of(blob.object, bytes)) return true;
   // A file has exactly one valid pointer. Source: Git LFS 3.3, `docs/spec.md`.
   const auto pointer = fmt::format("version https://git-lfs.github.com/spec/v1\noid sha256:{}\nsize {}\n",
                                    sha256(bytes), bytes.size());
-  return is_stored(pointer) && repository_->has_filter(locate(path));
+  return is_blob_of(blob.object, pointer) && repository_->has_filter(locate(path));
 }
 
 }  // namespace herdc::platform

@@ -54,6 +54,14 @@ class Filters(Checkout):
         self.write("etc/web.conf", "one\r\nthree\r\n")
         self.assertEqual(len(self.lines()), 2, self.lines())
 
+    def test_an_unchanged_file_starts_no_process(self):
+        self.filtered("-text", "one\n")
+        calls = self.directory / ".git/calls"
+        self.write(".git/bin/git", f'#!/bin/sh\necho "$*" >>{calls}\nexec {shutil.which("git")} "$@"\n').chmod(0o755)
+        self.assert_code(self.herdc("plan", PATH=f"{self.directory}/.git/bin:{os.environ['PATH']}"), 0)
+        self.assertIn("ls-tree", calls.read_text())
+        self.assertNotIn("hash-object", calls.read_text())
+
     def test_a_filter_is_not_needed_for_an_unchanged_file(self):
         """The filter stores different content in git, as git-crypt does."""
         self.filtered("filter=case", "ONE\n", clean="tr A-Z a-z", smudge="tr a-z A-Z", required="true")
