@@ -182,7 +182,8 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   const Command* selected = nullptr;
   for (const auto& command : all_commands()) {
     auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
-    command.add_options(*subcommand, options);
+    // Building the options of all commands would slow down every start.
+    if (std::ranges::count(words, command.name) > 0) command.add_options(*subcommand, options);
     subcommand->callback([&selected, &command] { selected = &command; });
   }
   const auto width = platform::terminal_size().columns;
