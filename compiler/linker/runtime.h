@@ -9,8 +9,8 @@
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/credentials/logins.h"
 
-/// The linker of the Bash library in runtime/, and the frame of the scripts that import it. A generated
-/// script holds only the values of its project. runtime/README.md describes the library.
+/// The Bash library of runtime/, which generator/ has linked, and the frame of the scripts that import it. A
+/// generated script holds only the values of its project. runtime/README.md describes the library.
 namespace herdc::runtime {
 
 /// Returns the contents of a file of the runtime, such as "docker/flags.tsv". The file must exist.
