@@ -12,14 +12,35 @@
 #include "herdc/embedded_standard_library.h"
 
 namespace herdc::pipeline {
+namespace {
+
+/// Runs the phases up to `lower`. Returns false if `last` is an earlier one, or if there is no source.
+///
+/// A Dockerfile is known only after evaluation, so this starts again if one needs another standard module.
+bool run_front_end(Phase last, const Run& run) {
+  auto& compilation = run.compilation;
+  const auto initial_sink = run.sink;
+  auto extra_modules =
+      run.inputs.loads_whole_library ? sema::module_names(run.inputs.standard) : std::set<std::string>();
+  while (true) {
+    load(run, extra_modules);
+    if (last <= Phase::program || compilation.program.files.empty()) return false;
+    resolve(run);
+    lower(run);
+    if (compilation.lowered.missing_modules.empty()) return true;
+    extra_modules.merge(compilation.lowered.missing_modules);
+    compilation = Compilation();
+    run.sink = initial_sink;
+    if (run.inputs.origins != nullptr) *run.inputs.origins = ProvenanceGraph();
+  }
+}
+
+}  // namespace
 
 void compile_into(Compilation& compilation, const Inputs& inputs, Phase last, DiagnosticSink& sink,
                   const PhaseObserver& observe, const SessionCallback& finish) {
   const Run run{compilation, inputs, sink, observe};
-  load(run);
-  if (last <= Phase::program || compilation.program.files.empty()) return;
-  resolve(run);
-  lower(run);
+  if (!run_front_end(last, run)) return;
   for (auto& cluster : compilation.clusters) {
     expand(cluster, run);
     check(cluster, run);

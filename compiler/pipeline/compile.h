@@ -44,6 +44,7 @@ struct Inputs {
   Limits limits{};
   ProvenanceGraph* origins = nullptr;  ///< receives the provenance of values, unless null
   std::set<int> selected{};            ///< the code numbers of the opt-in rules to run
+  bool loads_whole_library = false;    ///< for a query that can name any module of `standard`
 };
 
 /// One cluster and the files generated for it.

@@ -139,10 +139,11 @@ void drop_outdated_builds(Compilation& c) {
 
 }  // namespace
 
-void load(const Run& run) {
+void load(const Run& run, const std::set<std::string>& extra_modules) {
   const auto& inputs = run.inputs;
   auto& c = run.compilation;
-  c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, run.sink, inputs.limits);
+  c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, run.sink, inputs.limits,
+                         extra_modules);
   announce_end("load", run);
 }
 

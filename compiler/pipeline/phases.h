@@ -13,8 +13,9 @@ struct Run {
   const PhaseObserver& observe;
 };
 
-/// Parses the entry file and its imports, and sets `Compilation::program`.
-void load(const Run& run);
+/// Parses the entry file, its imports and the modules of the standard library that those or `extra_modules`
+/// name, and sets `Compilation::program`.
+void load(const Run& run, const std::set<std::string>& extra_modules);
 
 /// Reads herd.lock, starts `Compilation::session`, and resolves all names.
 void resolve(const Run& run);

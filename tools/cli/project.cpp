@@ -212,7 +212,8 @@ int print_layers(const Project& project, const Options& options, Environment& en
   const auto finish = [&](sema::Session& session, const pipeline::Compilation& c) {
     if (!run.sink.has_errors()) text = session.layers(options.layers, c.lowered.project_model());
   };
-  const auto inputs = inputs_for(project, *project.files, options);
+  auto inputs = inputs_for(project, *project.files, options);
+  inputs.loads_whole_library = true;
   run.compilation = pipeline::compile(inputs, pipeline::Phase::model, run.sink, {}, finish);
   if (!text) return show_diagnostics(run, options, environment);
   if (!*text) return report_fatal(text->failure().message, environment);

@@ -45,7 +45,7 @@ bool declares_cluster(const Analysis& analysis) {
 std::unique_ptr<tools::CompiledProject> compile_for_completion(const tools::Project& project,
                                                                const std::string& path,
                                                                std::uint32_t offset) {
-  tools::CompileSettings settings{.last = pipeline::Phase::model};
+  tools::CompileSettings settings{.last = pipeline::Phase::model, .loads_whole_library = true};
   auto run = tools::compile_project(project, settings);
   const auto& compilation = run->compilation;
   if (compilation.session == nullptr) return run;

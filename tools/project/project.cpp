@@ -31,7 +31,8 @@ std::unique_ptr<CompiledProject> compile_project(const Project& project, const C
                                 settings.choices,
                                 settings.limits,
                                 origins,
-                                enabled_optional_rules(settings.selection)};
+                                enabled_optional_rules(settings.selection),
+                                settings.loads_whole_library};
   pipeline::compile_into(run->compilation, inputs, settings.last, run->sink, settings.observe);
   // Recompile without provenance, so that errors look the same as in other commands.
   if (origins != nullptr && run->sink.has_errors()) return compile_project(project, settings);

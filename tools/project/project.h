@@ -32,7 +32,8 @@ struct CompileSettings {
   std::string today = {};  ///< the date against which suppressions expire, or ""
   pipeline::Phase last = pipeline::Phase::artifacts;
   pipeline::PhaseObserver observe = {};
-  bool tolerates_harm = false;  ///< see `DiagnosticSink::tolerate_harm`
+  bool tolerates_harm = false;       ///< see `DiagnosticSink::tolerate_harm`
+  bool loads_whole_library = false;  ///< see `pipeline::Inputs`
 };
 
 /// A compilation together with its diagnostics.

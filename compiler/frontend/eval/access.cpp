@@ -462,8 +462,8 @@ EvalResult standard_library_member(Evaluator& ev, const ast::Access& access, con
   const auto& modules = ev.symbols().standard;
   const auto library = modules.find(module_name->text);
   if (library == modules.end()) {
-    return report_unknown_member(ev, "the standard library", module_name->text, key_list(modules),
-                                 module_name->span, frame);
+    return report_unknown_member(ev, "the standard library", module_name->text,
+                                 key_list(all_standard_modules(ev.symbols())), module_name->span, frame);
   }
   const auto title = fmt::format("`std.{}`", module_name->text);
   if (const auto* name = access.steps.size() > 1 ? step_name(access.steps[1]) : nullptr) {

@@ -396,8 +396,9 @@ EvalResult Conversion::record_from_map(const model::Map& map, schema::BlockType 
 bool Conversion::names_declaration(const std::string& text) {
   const auto parts = split(text, ".");
   if (parts.size() != 3 || parts[0] != "std") return ev_.instances().visible_member(text, frame_) != nullptr;
-  const auto module = ev_.symbols().standard.find(parts[1]);
-  return module != ev_.symbols().standard.end() && module->second->names.contains(parts[2]);
+  const auto& modules = all_standard_modules(ev_.symbols());
+  const auto module = modules.find(parts[1]);
+  return module != modules.end() && module->second->names.contains(parts[2]);
 }
 
 std::string Conversion::reference_hint(const std::string& text, const Type& type) {

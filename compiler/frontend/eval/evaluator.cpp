@@ -79,8 +79,9 @@ void Evaluator::report_cycle(const Thunk& thunk, Span span) {
 
   // `image = zookeeper.image` in a block named `zookeeper` probably lacks the `std.` prefix.
   const auto dot = name.find('.');
-  const auto library = symbols_.standard.find(name.substr(0, dot));
-  if (&thunk == stack_.back().thunk && dot != std::string::npos && library != symbols_.standard.end() &&
+  const auto& modules = all_standard_modules(symbols_);
+  const auto library = modules.find(name.substr(0, dot));
+  if (&thunk == stack_.back().thunk && dot != std::string::npos && library != modules.end() &&
       library->second->names.contains(name.substr(dot + 1))) {
     diagnostic.with_hint(fmt::format("to refer to the standard library, write `std.{}`", name));
   }

@@ -51,6 +51,7 @@ struct FeatureState {
   std::set<std::string> dns_names;                ///< of the hosts that are given by name
   model::AppAddresses app_addresses;              ///< those that have been read
   std::map<std::string, Span> retired_elsewhere;  ///< see `model::Model`
+  std::set<std::string> missing_modules;          ///< see `Lowered`
   /// The spans of the ordinals in herd.lock. Loaded only if provenance is recorded.
   std::optional<OrdinalSpans> ordinal_spans;
   /// The strings from data files that each string literal was compared with.

@@ -245,9 +245,56 @@ ast::File load_defaults(SourceMap& sources, DiagnosticSink& sink) {
     const auto id = sources.add(fmt::format("std:defaults/{}", block_type.name), defaults_text(block_type));
     auto file = syntax::parse(sources, id, sink, {}, cache);
     all.id = id;
+    all.standard_modules.merge(file.standard_modules);
     std::move(file.items.begin(), file.items.end(), std::back_inserter(all.items));
   }
   return all;
+}
+
+using ModuleSources = std::map<std::string, std::vector<FileId>>;
+
+/// Adds the source files of all modules to `sources`. Diagnostics are sorted by the ids of their files, so
+/// these must not depend on the order in which the modules are needed.
+ModuleSources add_module_sources(const FileSystem& standard, SourceMap& sources) {
+  ModuleSources modules;
+  for (const auto& module : module_names(standard)) {
+    const auto names = standard.list(module);
+    for (const auto& name : *names) {
+      if (!name.ends_with(".herd")) continue;
+      const auto path = join_path(module, name);
+      modules[module].push_back(sources.add(std::string(standard_prefix) + path,
+                                            standard.read(path, syntax::max_file_bytes).value()));
+    }
+  }
+  return modules;
+}
+
+/// Parses the `wanted` modules that exist, and those that they name.
+StandardModules parse_modules(std::set<std::string> wanted, const ModuleSources& all,
+                              const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink) {
+  StandardModules modules;
+  syntax::ParseCache cache;
+  while (!wanted.empty()) {
+    const auto module = all.find(wanted.extract(wanted.begin()).value());
+    if (module == all.end() || modules.contains(module->first)) continue;
+    for (const auto id : module->second) {
+      auto& file = modules[module->first].emplace_back(syntax::parse(sources, id, sink, {}, cache));
+      load_templates(file, standard, "", sources, sink);
+      wanted.insert(file.standard_modules.begin(), file.standard_modules.end());
+    }
+  }
+  return modules;
+}
+
+/// Returns the modules of the standard library that the project, its packages and the defaults name.
+std::set<std::string> named_modules(const Program& program) {
+  auto names = program.defaults.standard_modules;
+  const auto add = [&](const ast::File& file) {
+    names.insert(file.standard_modules.begin(), file.standard_modules.end());
+  };
+  std::ranges::for_each(program.files, add);
+  for (const auto& [root, package] : program.packages) std::ranges::for_each(package.files, add);
+  return names;
 }
 
 struct ItemTitle {
@@ -297,34 +344,37 @@ void replace_default(Program& program, schema::FieldId field, const std::string&
   }
 }
 
-std::map<std::string, std::vector<ast::File>> load_standard(const FileSystem& standard, SourceMap& sources,
-                                                            DiagnosticSink& sink) {
-  std::map<std::string, std::vector<ast::File>> modules;
-  const auto names = standard.list("");
-  if (!names) return modules;
-  for (const auto& module : *names) {
-    const auto files = standard.list(module);
-    if (!files) continue;
-    for (const auto& name : *files) {
-      if (!name.ends_with(".herd")) continue;
-      const auto path = module + "/" + name;
-      const auto id = sources.add(std::string(standard_prefix) + path,
-                                  standard.read(path, syntax::max_file_bytes).value());
-      modules[module].push_back(syntax::parse(sources, id, sink));
-      load_templates(modules[module].back(), standard, "", sources, sink);
+std::set<std::string> module_names(const FileSystem& standard) {
+  std::set<std::string> names;
+  if (const auto entries = standard.list("")) {
+    for (const auto& name : *entries) {
+      if (standard.status(name).kind == FileKind::directory) names.insert(name);
     }
   }
-  return modules;
+  return names;
+}
+
+StandardModules load_standard(const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink) {
+  return parse_modules(module_names(standard), add_module_sources(standard, sources), standard, sources,
+                       sink);
 }
 
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
-             SourceMap& sources, DiagnosticSink& sink, const Limits& limits) {
+             SourceMap& sources, DiagnosticSink& sink, const Limits& limits,
+             const std::set<std::string>& extra_modules) {
   Program program;
   Loader loader(project, sources, sink, limits);
   loader.load_entry(entry);
   loader.store(program);
-  program.standard = load_standard(standard, sources, sink);
+  const auto modules = add_module_sources(standard, sources);
   program.defaults = load_defaults(sources, sink);
+  auto wanted = named_modules(program);
+  wanted.insert(extra_modules.begin(), extra_modules.end());
+  program.standard = parse_modules(std::move(wanted), modules, standard, sources, sink);
+  for (const auto& [name, files] : modules) {
+    if (!program.standard.contains(name)) program.unloaded_modules.insert(name);
+  }
+  program.library = &standard;
   const auto is_broken = [](const std::vector<ast::File>& files) {
     return std::any_of(files.begin(), files.end(), [](const auto& file) { return file.broken; });
   };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,31 +36,41 @@ struct GitPackage {
   Span use;
 };
 
+/// The parsed files of modules of the standard library, by a name such as "zookeeper".
+using StandardModules = std::map<std::string, std::vector<ast::File>>;
+
 /// The parsed files of the project, its packages and the standard library.
 struct Program {
   std::vector<ast::File> files;
   std::vector<PackageUse> uses;
   std::map<std::string, Package> packages;         ///< by root
   std::map<std::string, GitPackage> git_packages;  ///< by root, including those that have not been fetched
-  std::map<std::string, std::vector<ast::File>> standard;  ///< by module: "zookeeper"
+  StandardModules standard;                        ///< those that are needed
+  std::set<std::string> unloaded_modules;          ///< the names of the others
+  const FileSystem* library = nullptr;             ///< the files of all of them
   ast::File defaults;  ///< the schema's defaults as blocks: the lowest layer of every declaration
   bool broken =
       false;  ///< a file or declaration was dropped after an error, so unknown names are not reported
 };
 
-/// Parses `entry`, the files and packages that it uses, and the standard library ("<module>/<file>.herd").
+/// Parses `entry`, the files and packages that it uses, and the modules of the standard library
+/// ("<module>/<file>.herd") that those, the schema's defaults or `extra_modules` name, directly or
+/// indirectly.
 ///
 /// Paths are relative to the project root. Reports unreadable files, `use` cycles and syntax errors to
 /// `sink`.
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
-             SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {});
+             SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {},
+             const std::set<std::string>& extra_modules = {});
 
 /// Replaces the default of `field`, which must be a string literal, with `value`. A new value gets `span`.
 void replace_default(Program& program, schema::FieldId field, const std::string& value, Span span);
 
-/// Parses only the standard library. Returns its files by module.
-std::map<std::string, std::vector<ast::File>> load_standard(const FileSystem& standard, SourceMap& sources,
-                                                            DiagnosticSink& sink);
+/// Returns the names of all modules of the standard library.
+std::set<std::string> module_names(const FileSystem& standard);
+
+/// Parses the whole standard library, and nothing else.
+StandardModules load_standard(const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink);
 
 /// Lists the files and their top-level declarations, for `--print=program`.
 std::string dump(const Program& program, const SourceMap& sources);

@@ -22,8 +22,8 @@ Result<FileId> read_template(const FileSystem& files, const std::string& prefix,
 
 }  // namespace
 
-void load_templates(const ast::File& file, const FileSystem& files, const std::string& root,
-                    SourceMap& sources, DiagnosticSink& sink, const Limits& limits) {
+void load_templates(ast::File& file, const FileSystem& files, const std::string& root, SourceMap& sources,
+                    DiagnosticSink& sink, const Limits& limits) {
   const auto& caller = sources[file.id].path;
   const std::string prefix(caller.starts_with(standard_prefix) ? standard_prefix : "");
   for (const auto& included : file.templates) {
@@ -32,7 +32,7 @@ void load_templates(const ast::File& file, const FileSystem& files, const std::s
     if (const auto problem = check_inside(files, path, root)) {
       sink.report(catalog::missing_input, span, written, problem->message);
     } else if (const auto id = read_template(files, prefix, *path, root, sources)) {
-      included->text = syntax::parse_template(sources, *id, sink, limits);
+      included->text = syntax::parse_template(sources, *id, file, sink, limits);
     } else {
       sink.report(catalog::missing_input, span, written, id.failure().message)
           .with_hint(files.status(*path).kind == FileKind::regular

@@ -13,7 +13,7 @@ namespace herdc::sema {
 ///
 /// `files` is the file system that contains `file`. `root` is the directory of its package, which templates
 /// must not leave, or "". Reports unreadable files and syntax errors to `sink`.
-void load_templates(const ast::File& file, const FileSystem& files, const std::string& root,
-                    SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {});
+void load_templates(ast::File& file, const FileSystem& files, const std::string& root, SourceMap& sources,
+                    DiagnosticSink& sink, const Limits& limits = {});
 
 }  // namespace herdc::sema

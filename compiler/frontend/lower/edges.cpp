@@ -11,6 +11,7 @@
 #include "compiler/model/declared_images.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::sema {
 namespace {
@@ -189,13 +190,24 @@ class EdgeBuilder {
     for (const auto& reference : dockerfile::references(parsed, options)) {
       const auto target =
           reference.is_stage ? DeclId{} : model::declared_image(model_, image, reference.text);
-      if (!target.valid()) continue;
+      if (!target.valid()) {
+        record_missing_module(reference.text);
+        continue;
+      }
       const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
                       static_cast<std::uint32_t>(reference.range.end)};
       add({image, target, EdgeKind::builds, span});
       if (!chain.empty() && span.begin >= chain.front().range.begin && span.end <= chain.front().range.end) {
         model_.dockerfile_bases[image] = target;
       }
+    }
+  }
+
+  /// Records the module of a reference such as `std.ruby.image`, if only a Dockerfile names it.
+  void record_missing_module(const std::string& reference) {
+    const auto parts = split(reference, ".");
+    if (parts.size() > 2 && parts[0] == "std" && ev_.symbols().program->unloaded_modules.contains(parts[1])) {
+      ev_.features().missing_modules.insert(parts[1]);
     }
   }
 

@@ -30,6 +30,9 @@ struct Lowered {
       dns_names;  ///< of the hosts that are given by name, whether or not herd.lock has them
   std::vector<model::RemovedField> removed;  ///< filled only if provenance is recorded
   std::optional<model::Model> combined;      ///< see `project_model`; empty if there is only one cluster
+  /// The modules of the standard library that a Dockerfile names, but that are not loaded. If there are any,
+  /// lowering has stopped, and the program must be loaded again with them.
+  std::set<std::string> missing_modules;
 
   /// Returns a model in which the declarations of all clusters are in use.
   const model::Model& project_model() const { return combined ? *combined : clusters.front().model; }

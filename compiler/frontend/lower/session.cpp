@@ -146,6 +146,8 @@ Lowered Session::lower() {
   instantiate_program(ev_);
   check_top_level_values(ev_);
   auto model = build_model(ev_);
+  result.missing_modules = ev_.features().missing_modules;
+  if (!result.missing_modules.empty()) return result;
   add_source_contexts(model, project_, sink_);
   check_own_files(model, program_, project_, sources_, sink_);
   report_misspelled_comparisons(ev_);

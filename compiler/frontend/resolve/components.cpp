@@ -38,7 +38,7 @@ std::vector<std::string> all_component_names(const SymbolTable& symbols, const M
   for (const auto& [alias, entry] : from.names) {
     if (entry.package != nullptr) add(*entry.package, alias + ".");
   }
-  for (const auto& [module_name, module] : symbols.standard) add(*module, module->prefix());
+  for (const auto& [module_name, module] : all_standard_modules(symbols)) add(*module, module->prefix());
   return names;
 }
 

@@ -542,6 +542,23 @@ void collect_change_body(BlockDecl& change, DiagnosticSink& sink) {
   SymbolCollector(*change.module, sink).change(change);
 }
 
+struct WholeLibrary {
+  SourceMap sources;
+  Program program;
+  SymbolTable symbols;
+};
+
+const Modules& all_standard_modules(const SymbolTable& symbols) {
+  if (symbols.whole_library == nullptr) {
+    const auto library = std::make_shared<WholeLibrary>();
+    DiagnosticSink tested_elsewhere;
+    library->program.standard = load_standard(*symbols.program->library, library->sources, tested_elsewhere);
+    library->symbols = collect_symbols(library->program, tested_elsewhere);
+    symbols.whole_library = library;
+  }
+  return symbols.whole_library->symbols.standard;
+}
+
 SymbolTable collect_symbols(const Program& program, DiagnosticSink& sink) {
   SymbolTable result;
   result.program = &program;

@@ -131,6 +131,10 @@ struct BuildConfig {
 /// Returns the value of `environment.name` in an environment; see `model::default_environment`.
 std::string value_of_name(const BlockDecl& environment);
 
+using Modules = std::map<std::string, std::unique_ptr<Module>, std::less<>>;
+
+struct WholeLibrary;
+
 struct SymbolTable {
   const Program* program;
   const BlockDecl* environment = nullptr;                             ///< the selected environment, or null
@@ -141,9 +145,14 @@ struct SymbolTable {
   std::string environment_name() const { return environment == nullptr ? "" : value_of_name(*environment); }
   Span environment_span() const { return environment == nullptr ? Span{} : environment->name.span; }
   std::unique_ptr<Module> project;
-  std::map<std::string, std::unique_ptr<Module>, std::less<>> standard;
-  std::map<std::string, std::unique_ptr<Module>, std::less<>> packages;  ///< by root
+  Modules standard;                                           ///< those that `program` has loaded
+  Modules packages;                                           ///< by root
+  mutable std::shared_ptr<const WholeLibrary> whole_library;  ///< the cache of `all_standard_modules`
 };
+
+/// Returns all modules of the standard library, including those that the program does not need. The first
+/// call parses them again, so this is only for suggestions, and their spans are not in the program's sources.
+const Modules& all_standard_modules(const SymbolTable& symbols);
 
 /// Collects all declarations, components, params and lets. This is the first step of name resolution.
 ///

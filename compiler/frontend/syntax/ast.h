@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -279,6 +280,7 @@ struct File {
   std::vector<Comment> comments;  ///< in source order
   bool broken = false;  ///< a declaration was dropped after an error, so unknown names are not reported
   std::vector<std::shared_ptr<Template>> templates = {};  ///< in source order
+  std::set<std::string> standard_modules = {};  ///< each MODULE of a `std.MODULE`, also in its templates
 };
 
 }  // namespace herdc::ast

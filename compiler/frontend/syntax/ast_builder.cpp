@@ -90,11 +90,23 @@ ast::Selector build_step(const Node& node, BuildContext& context) {
   return {context.span(node), build_boxed(node.children.front(), context)};
 }
 
+/// Records the module of the standard library that `root` and its `steps` name, if any.
+void record_standard_module(std::string_view root, const std::vector<ast::Selector>& steps,
+                            BuildContext& context) {
+  if (root != "std" || steps.empty()) return;
+  if (const auto* module = std::get_if<ast::Name>(&steps.front().value)) {
+    context.file.standard_modules.insert(module->text);
+  }
+}
+
 ast::Access build_access(const Node& node, BuildContext& context) {
   ast::Access access{build_boxed(node.children.front(), context), {}};
   access.steps.reserve(node.children.size() - 1);
   for (std::size_t i = 1; i < node.children.size(); ++i) {
     access.steps.push_back(build_step(node.children[i], context));
+  }
+  if (const auto* root = std::get_if<ast::NameRef>(&access.object->node)) {
+    record_standard_module(root->name, access.steps, context);
   }
   return access;
 }
@@ -257,6 +269,7 @@ ast::ForClause build_for(const Node& node, BuildContext& context) {
 ast::Path build_path(const Node& node, BuildContext& context) {
   ast::Path path{context.span(node), context.name(node.begin), {}};
   for (const auto& step : node.children) path.steps.push_back(build_step(step, context));
+  record_standard_module(path.first.text, path.steps, context);
   return path;
 }
 

@@ -83,7 +83,7 @@ void parse_source(ParseCache& cache, Reporter& reporter, ast::File& file) {
 /// Parses the interpolation whose backslash is at offset `at`, and advances `at` past it. Returns
 /// std::nullopt after an error.
 std::optional<ast::Expr> parse_interpolation(std::uint32_t& at, ParseCache& cache, Reporter& reporter,
-                                             DiagnosticSink& sink) {
+                                             ast::File& caller, DiagnosticSink& sink) {
   const auto mark = sink.mark();
   auto list = scan_group(reporter, at + 1);
   if (!list) {
@@ -101,6 +101,7 @@ std::optional<ast::Expr> parse_interpolation(std::uint32_t& at, ParseCache& cach
   tokens.push_back({TokenKind::end, false, false, at, at});
   ast::File file;
   parse_declarations(tokens, cache, reporter, file);
+  caller.standard_modules.merge(file.standard_modules);
   if (!file.templates.empty()) {
     sink.report(catalog::misplaced_item, file.templates.front()->path.span, "a template inside a template")
         .with_hint("name it in the source file with `let NAME = template(…)`, and write `\\(NAME)` here");
@@ -111,7 +112,7 @@ std::optional<ast::Expr> parse_interpolation(std::uint32_t& at, ParseCache& cach
   return expr;
 }
 
-std::optional<ast::Expr> parse_template_text(Reporter& reporter, DiagnosticSink& sink) {
+std::optional<ast::Expr> parse_template_text(Reporter& reporter, ast::File& caller, DiagnosticSink& sink) {
   if (!check_encoding(reporter)) return std::nullopt;
   const auto text = reporter.text();
   ParseCache cache;
@@ -131,7 +132,7 @@ std::optional<ast::Expr> parse_template_text(Reporter& reporter, DiagnosticSink&
     }
     add_literal(at, found);
     at = static_cast<std::uint32_t>(found);
-    auto expr = parse_interpolation(at, cache, reporter, sink);
+    auto expr = parse_interpolation(at, cache, reporter, caller, sink);
     if (!expr) return std::nullopt;
     string.parts.push_back({expr->span, {}, ast::Box(std::move(*expr))});
     found = at;
@@ -184,12 +185,12 @@ ast::File parse(const SourceMap& sources, FileId id, DiagnosticSink& sink, const
   return file;
 }
 
-std::optional<ast::Expr> parse_template(const SourceMap& sources, FileId file, DiagnosticSink& sink,
-                                        const Limits& limits) {
+std::optional<ast::Expr> parse_template(const SourceMap& sources, FileId file, ast::File& caller,
+                                        DiagnosticSink& sink, const Limits& limits) {
   const auto mark = sink.mark();
   Reporter reporter(sources, file, sink, limits);
   std::optional<ast::Expr> text;
-  run_parser(reporter, [&] { text = parse_template_text(reporter, sink); });
+  run_parser(reporter, [&] { text = parse_template_text(reporter, caller, sink); });
   auto errors = sink.take_since(mark);
   if (errors.empty()) return text;
   // The usual cause is a `\(` that is not meant as an interpolation, as in a regular expression.

@@ -39,8 +39,9 @@ ast::File parse(const SourceMap& sources, FileId file, DiagnosticSink& sink, con
 
 /// Parses the file of a `template` call as a string, in which only `\(…)` and its escape `\\(` are special.
 ///
-/// Reports the first error and returns std::nullopt if there is one.
-std::optional<ast::Expr> parse_template(const SourceMap& sources, FileId file, DiagnosticSink& sink,
-                                        const Limits& limits);
+/// Adds the modules of the standard library that it names to those of `caller`. Reports the first error and
+/// returns std::nullopt if there is one.
+std::optional<ast::Expr> parse_template(const SourceMap& sources, FileId file, ast::File& caller,
+                                        DiagnosticSink& sink, const Limits& limits);
 
 }  // namespace herdc::syntax
