@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/formats/dockerfile/parse.h"
-#include "compiler/model/build_options.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -18,13 +17,11 @@ std::string without_final_slash(const std::string& path) {
 }
 
 /// Adds the paths of the `VOLUME` instructions in the target stage, in both shell form and JSON form.
-void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file,
-                            std::vector<DataDirectory>& directories) {
-  for (const auto& instruction :
-       dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image))) {
+void add_dockerfile_volumes(const model::TargetStage& stage, std::vector<DataDirectory>& directories) {
+  for (const auto& instruction : stage.instructions) {
     if (instruction.keyword != "VOLUME") continue;
     for (const auto& word : instruction.words) {
-      const Span span{file.source, static_cast<std::uint32_t>(word.range.begin),
+      const Span span{stage.source, static_cast<std::uint32_t>(word.range.begin),
                       static_cast<std::uint32_t>(word.range.end)};
       for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
         const auto path = replace_all(item, "\"", "");
@@ -168,7 +165,7 @@ std::vector<DataDirectory> data_directories(const Model& model, Workload workloa
     const auto image = model::as<ImageView>(model[id]);
     for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
     if (image.keeps()) break;
-    if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(image, *file, directories);
+    add_dockerfile_volumes(*model::target_stage(model, id), directories);
   }
   return directories;
 }

@@ -7,6 +7,7 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/links.h"
@@ -68,8 +69,8 @@ class LinkCheck {
   }
 
   void run() {
-    for (const auto& host : model_.hosts) {
-      if (host.name == target_->name) return report_host_name(host);
+    if (const auto hosts = model::hosts_named(model_, target_->name); !hosts.empty()) {
+      return report_host_name(model_.hosts[hosts.front()]);
     }
     if (client_.network() == "bridge" && target_.network() == "bridge" &&
         !topology::have_common_network(client_, target_) &&

@@ -8,6 +8,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
@@ -41,7 +42,7 @@ void check_previous_action(const Model& model, VolumeView volume, const model::R
   if (relocation.action == leave) return;
   const auto id = model.id_of(*volume);
   bool has_restorer = false, has_members = false;
-  for (const auto service : all<model::ServiceView>(model)) {
+  for (const auto service : model::services_mounting(model, volume)) {  // a job writes what it restores
     for (const auto restored : model::job_of(model, *service).restores()) has_restorer |= *restored == id;
     if (!model::is_gated(service) && !topology::ensemble_of(model, service)) continue;
     for (const auto& [target, mount] : service.mounts()) has_members |= *mount.volume() == id;

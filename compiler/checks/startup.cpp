@@ -55,6 +55,11 @@ bool mentions_domain(const std::string& text, const std::string& name) {
          (end == text.size() || !is_host_character(text[end]));
 }
 
+/// Returns the host name that `text` starts with, which may be empty.
+std::string_view leading_host(std::string_view text) {
+  return {text.begin(), std::ranges::find_if_not(text, is_host_character)};
+}
+
 class CycleFinder {
  public:
   explicit CycleFinder(const Model& model) : model_(model), cluster_(model[model.cluster]) {
@@ -68,6 +73,7 @@ class CycleFinder {
         }
       }
     }
+    for (const auto& [name, target] : route_targets_) routes_by_host_.emplace(leading_host(name), name);
     for (const auto workload : all<Workload>(model)) {
       if (is_dns_server(workload)) dns_server_ = model.id_of(*workload);
     }
@@ -87,13 +93,27 @@ class CycleFinder {
   }
 
  private:
+  /// Returns the routes whose host name is in `text`.
+  std::set<std::string> routes_near(std::string_view text) const {
+    std::set<std::string> names;
+    for (std::size_t at = 0; at < text.size();) {
+      const auto host = leading_host(text.substr(at));
+      for (auto [route, end] = routes_by_host_.equal_range(host); route != end; ++route) {
+        names.insert(route->second);
+      }
+      at += host.size() + 1;
+    }
+    return names;
+  }
+
   void add_name_dependencies(Workload workload) {
     const auto id = model_.id_of(*workload);
     if (model_.jobs.contains(id)) return;  // nothing waits for a job at boot
     const auto zone = cluster_.domain();
     for (const auto& string : process_strings(workload)) {
       if (string.text.find('.') == std::string::npos || describes_inbound_traffic(string.name)) continue;
-      for (const auto& [name, target] : route_targets_) {
+      for (const auto& name : routes_near(string.text)) {
+        const auto target = route_targets_.at(name);
         if ((target != id || is_fetched_at_startup(string)) && mentions_domain(string.text, name)) {
           dependencies_.push_back({id, target, name, string.span, target == id});
         }
@@ -165,7 +185,8 @@ class CycleFinder {
 
   const Model& model_;
   model::ClusterView cluster_;
-  std::map<std::string, DeclId> route_targets_;  ///< by the host name of the route
+  std::map<std::string, DeclId> route_targets_;                  ///< by the host name of the route
+  std::multimap<std::string_view, std::string> routes_by_host_;  ///< the keys of `route_targets_`
   DeclId dns_server_;
   std::vector<NameDependency> dependencies_;
   Digraph<DeclId>::Arcs arcs_;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <set>
 
 #include "compiler/checks/data_directories.h"
@@ -10,6 +11,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/routes.h"
@@ -87,12 +89,34 @@ bool mixes_databases(const Model& model, const HostMount& one, const HostMount& 
                                                [&](const auto& path) { return contains(paths, path); });
 }
 
+/// Indexes into the mounts of a host, by their paths.
+using MountsByPath = std::multimap<std::string_view, std::size_t>;
+
+/// Returns the mounts whose paths are `path`, one of its parents, or below it.
+std::set<std::size_t> related_mounts(const MountsByPath& mounts, const std::string& path) {
+  std::set<std::size_t> found;
+  const auto add_equal = [&](std::string_view other) {
+    for (auto [at, end] = mounts.equal_range(other); at != end; ++at) found.insert(at->second);
+  };
+  add_equal(path);
+  for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1)) {
+    add_equal(path.substr(0, std::max<std::size_t>(slash, 1)));
+  }
+  const auto prefix = path == "/" ? path : path + "/";
+  for (auto at = mounts.lower_bound(prefix); at != mounts.end() && at->first.starts_with(prefix); ++at) {
+    found.insert(at->second);
+  }
+  return found;
+}
+
 /// Calls `visit` with each two mounts that write to one directory of a host, in the order of the source.
 template <class Visitor>
 void for_each_overlap(const Model& model, const Visitor& visit) {
   for (const auto& mounts : model::mounts_by_host(model)) {
+    MountsByPath earlier;
     for (std::size_t i = 0; i < mounts.size(); ++i) {
-      for (std::size_t k = 0; k < i; ++k) {
+      if (mounts[i].read_only) continue;
+      for (const auto k : related_mounts(earlier, mounts[i].path)) {
         const auto &one = mounts[k], &other = mounts[i];
         // Preparing or restoring the data of another container is a purpose of jobs.
         if (one.service != other.service &&
@@ -104,6 +128,7 @@ void for_each_overlap(const Model& model, const Visitor& visit) {
                                      (one.volume == other.volume && one.span < other.span);
         visit(in_source_order ? one : other, in_source_order ? other : one);
       }
+      earlier.emplace(mounts[i].path, i);
     }
   }
 }
@@ -398,7 +423,7 @@ void check_copied_databases(const Model& model, DiagnosticSink& sink) {
     if (!job || !runs_restic(model, runner)) continue;
     const auto& backup = job->owner.valid() ? model[job->owner] : *job;
     for (const auto volume : job.restores()) {
-      for (const auto service : all<ServiceView>(model)) {
+      for (const auto service : model::services_mounting(model, VolumeView(model[*volume]))) {
         if (!has_database_in(model, service, *volume)) continue;
         const auto mark = sink.mark();
         sink.report(catalog::copied_database_files, backup.span, backup.path, service->path)

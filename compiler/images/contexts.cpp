@@ -28,6 +28,17 @@ using model::DeclId;
 
 constexpr std::size_t tag_digits = 32;
 
+ShellUse shell_use(const Context& context) {
+  auto use = ShellUse::none;
+  const auto file = dockerfile::parse(context.files.front().bytes);
+  for (const auto& instruction : dockerfile::stage_chain(file, context.options)) {
+    if (instruction.keyword == "SHELL") return ShellUse::custom;
+    const bool is_shell_form = !instruction.arguments.text.starts_with('[') && instruction.heredocs.empty();
+    if (instruction.keyword == "RUN" && instruction.flags.empty() && is_shell_form) use = ShellUse::standard;
+  }
+  return use;
+}
+
 class ContextBuilder {
  public:
   ContextBuilder(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink)
@@ -98,6 +109,7 @@ class ContextBuilder {
       context.parents.push_back(parent);
       context.reads_checkout |= result_.contexts.at(parent).reads_checkout;
     }
+    context.shell = shell_use(context);
     check_paths(image, context);
     const auto rebuilds = model_.rebuilds.find(image.name);
     context.no_cache = rebuilds != model_.rebuilds.end();

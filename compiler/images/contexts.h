@@ -38,6 +38,13 @@ struct BuildSecret {
   Span span;
 };
 
+/// What the target stage of a Dockerfile shows about the shell of its image.
+enum class ShellUse {
+  none,
+  standard,  ///< It runs a command in the shell form, so it has /bin/sh.
+  custom,    ///< It has a `SHELL` instruction.
+};
+
 /// The build inputs of one image.
 struct Context {
   /// Relative to images/NAME/. The Dockerfile comes first, and is the only file if there is a `source`.
@@ -56,6 +63,7 @@ struct Context {
   std::map<std::string, model::Build> builds;  ///< The builds of `reference` in herd.lock, by architecture.
   bool no_cache = false;                       ///< Set if `herdc lock --refresh` has requested a rebuild.
   std::string checkout_digest;  ///< The current value for `Build::context`; see `hash_checkout`.
+  ShellUse shell = ShellUse::none;
 
   /// Returns the recorded build for `architecture`, or null.
   const model::Build* build_for(const std::string& architecture) const;

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/formats/dockerfile/parse.h"
-#include "compiler/model/build_options.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -20,18 +19,13 @@ bool is_number(std::string_view text) {
 
 /// Returns the last USER in the target stage of a user-written Dockerfile, if any.
 std::optional<ProcessUser> last_user(const Model& model, model::ImageView image) {
-  const auto& named = *image.dockerfile();
+  const auto stage = model::target_stage(model, model.id_of(*image));
   std::optional<ProcessUser> found;
-  for (const auto id : named.files) {
-    const auto& file = model.files[id];
-    if (file.path != named.path) continue;
-    for (const auto& instruction :
-         dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image))) {
-      if (instruction.keyword != "USER" || instruction.words.empty()) continue;
-      const auto& [text, range] = instruction.words.front();
-      found = {text, Span{file.source, static_cast<std::uint32_t>(range.begin),
-                          static_cast<std::uint32_t>(range.end)}};
-    }
+  for (const auto& instruction : stage->instructions) {
+    if (instruction.keyword != "USER" || instruction.words.empty()) continue;
+    const auto& [text, range] = instruction.words.front();
+    found = {text, Span{stage->source, static_cast<std::uint32_t>(range.begin),
+                        static_cast<std::uint32_t>(range.end)}};
   }
   return found;
 }

@@ -56,13 +56,8 @@ bool has_shell(const model::Model& model, const Contexts& images, const model::D
   for (const auto id : model::image_lineage(model, workload)) {
     const auto found = images.contexts.find(id);
     if (found == images.contexts.end()) continue;
-    const auto& context = found->second;
-    const auto file = dockerfile::parse(context.files.front().bytes);
-    for (const auto& instruction : dockerfile::stage_chain(file, context.options)) {
-      if (instruction.keyword == "SHELL") return false;  // Docker would run the check with that one
-      const bool is_shell_form = !instruction.arguments.text.starts_with('[') && instruction.heredocs.empty();
-      has_run_shell |= instruction.keyword == "RUN" && instruction.flags.empty() && is_shell_form;
-    }
+    if (found->second.shell == ShellUse::custom) return false;  // Docker would run the check with that one
+    has_run_shell |= found->second.shell == ShellUse::standard;
   }
   return has_run_shell;
 }

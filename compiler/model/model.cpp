@@ -46,7 +46,7 @@ DeclId Model::id_of(const Declaration& declaration) const {
 }
 
 std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
-  if (!by_kind.empty()) return by_kind[static_cast<std::size_t>(kind)];
+  if (is_finished()) return by_kind[static_cast<std::size_t>(kind)];
   std::vector<DeclId> found;
   for (std::uint32_t i = 0; i < declarations.size(); ++i) {
     if (const auto& d = declarations[DeclId{i}]; d.kind == kind && d.in_use) found.push_back(DeclId{i});
@@ -59,7 +59,8 @@ std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
   return found;
 }
 
-void index_kinds(Model& model) {
+void mark_finished(Model& model) {
+  model.tables = TableCache();
   model.by_kind.clear();
   std::vector<std::vector<DeclId>> by_kind;
   for (const auto& shape : schema::all_block_types()) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/model/table_cache.h"
 #include "compiler/model/value.h"
 #include "compiler/support/base/file_system.h"
 #include "compiler/support/digraph/digraph.h"
@@ -271,8 +272,10 @@ struct Model {
   std::map<DeclId, std::shared_ptr<const SourceContext>> source_contexts;
   std::map<DeclId, DeclId> dockerfile_bases;  ///< The declared image or base that a Dockerfile builds on.
   std::vector<PlanSuppression> plan_suppressions;
-  std::vector<std::vector<DeclId>> by_kind;  ///< Empty until `index_kinds` is called.
+  std::vector<std::vector<DeclId>> by_kind;  ///< Empty until `mark_finished` is called.
+  TableCache tables;                         ///< See tables.h.
 
+  bool is_finished() const { return !by_kind.empty(); }
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
   /// Returns the id of `declaration`, which must be an element of `declarations` and not a copy.
   DeclId id_of(const Declaration& declaration) const;
@@ -282,8 +285,9 @@ struct Model {
   std::vector<HostId> hosts_of(DeclId id) const;
 };
 
-/// Builds the index that speeds up `of_kind`. Call it when declarations are no longer added or renamed.
-void index_kinds(Model& model);
+/// Builds the index that speeds up `of_kind`, and lets the model keep the tables that are derived from it.
+/// Call it when its declarations, edges and hosts are complete, and again if they change.
+void mark_finished(Model& model);
 
 /// Returns the span of a field's value, or that of the declaration if the field is absent. This is for fields
 /// that are chosen at run time; otherwise use views.h.

@@ -6,6 +6,7 @@
 #include "compiler/model/build_options.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/data.h"
@@ -73,7 +74,8 @@ std::optional<OfficialDatabase> look_up(const dockerfile::ImageName& name, Span 
 }
 
 /// Looks up the last element of a lineage: a `base`, or an image whose Dockerfile names a third-party one.
-std::optional<OfficialDatabase> look_up_root(const Model& model, const Declaration& root) {
+std::optional<OfficialDatabase> look_up_root(const Model& model, DeclId root_id) {
+  const auto& root = model[root_id];
   if (root.kind == schema::BlockType::base) {
     const auto name = name_of_base(root);
     return name ? look_up(*name, root.span) : std::nullopt;
@@ -145,7 +147,7 @@ std::optional<OfficialDatabase> official_database(const Model& model, const Decl
       declared_database(model, workload) == false) {
     return std::nullopt;
   }
-  const auto found = look_up_root(model, model[lineage.back()]);
+  const auto found = *derived(model, look_up_root, lineage.back());
   if (!found) return recognize(Workload(workload), model[lineage.back()]);
   return found->facts->may_be_cache && !has_writable_mount(workload) ? std::nullopt : found;
 }
@@ -168,7 +170,7 @@ bool may_be_database(const Model& model, const Declaration& workload) {
   if (const auto declared = declared_database(model, workload); declared.exists()) return declared.is_true();
   const auto lineage = image_lineage(model, workload);
   if (lineage.empty()) return false;
-  if (look_up_root(model, model[lineage.back()])) return true;
+  if (derived(model, look_up_root, lineage.back())->has_value()) return true;
 
   const auto* settings = settings_of(model, lineage.back());
   return std::ranges::any_of(all_facts(), [&](const DatabaseFacts& facts) {

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
+#include "compiler/model/tables.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -15,14 +17,13 @@ namespace {
 /// The values of `previous.data`, in the order of `Relocation::Action`.
 constexpr std::array<std::string_view, 3> relocation_actions = {"move", "restore", "leave"};
 
-DataLocations written_locations(const Model& model, DeclId volume) {
-  DataLocations locations;
+/// Returns the locations at which services write to each volume.
+std::map<DeclId, DataLocations> written_locations(const Model& model) {
+  std::map<DeclId, DataLocations> locations;
   const auto by_host = mounts_by_host(model);
   for (std::uint32_t i = 0; i < by_host.size(); ++i) {
     for (const auto& mount : by_host[i]) {
-      if (mount.volume == volume && !mount.read_only) {
-        locations.insert({model.hosts[HostId{i}].name, mount.path});
-      }
+      if (!mount.read_only) locations[mount.volume].insert({model.hosts[HostId{i}].name, mount.path});
     }
   }
   return locations;
@@ -53,8 +54,10 @@ std::vector<Relocation> relocations_of(const Model& model) {
       from.insert({location->substr(0, colon), location->substr(colon + 1)});
     }
     const auto action = std::ranges::find(relocation_actions, *previous.data()) - relocation_actions.begin();
+    const auto written = derived(model, written_locations);
+    const auto to = written->find(model.id_of(*volume));
     relocations.push_back({volume->name, static_cast<Relocation::Action>(action), std::move(from),
-                           written_locations(model, model.id_of(*volume)), previous.span()});
+                           to == written->end() ? DataLocations() : to->second, previous.span()});
   }
   return relocations;
 }

@@ -1,6 +1,7 @@
 #include "compiler/model/replicas.h"
 
 #include <algorithm>
+#include <map>
 
 #include "compiler/model/views.h"
 
@@ -25,7 +26,7 @@ Value ports_of_replica(MapView<PortView> ports, DeclId owner, std::int64_t offse
   return make_shared_value(std::move(result), ports.span());
 }
 
-void add_replica(Model& model, DeclId original, std::int64_t number) {
+void add_replica(Model& model, DeclId original, std::int64_t number, const std::vector<Edge>& edges) {
   const ServiceView service(model[original]);
   const DeclId id{static_cast<std::uint32_t>(model.declarations.size())};
   auto replica = *service;
@@ -38,12 +39,7 @@ void add_replica(Model& model, DeclId original, std::int64_t number) {
   }
   model.declarations.push(std::move(replica));
   model.replicas[id] = original;
-  for (std::size_t i = 0, count = model.edges.size(); i < count; ++i) {
-    if (auto edge = model.edges[i]; edge.from == original) {
-      edge.from = id;
-      model.edges.push_back(edge);
-    }
-  }
+  for (const auto& edge : edges) model.edges.emplace_back(edge).from = id;
 }
 
 }  // namespace
@@ -53,14 +49,18 @@ std::string replica_name(const std::string& service, std::int64_t number) {
 }
 
 void expand_replicas(Model& model) {
+  std::map<DeclId, std::vector<Edge>> edges;  // copies, because each replica adds to the model's edges
+  for (const auto& edge : model.edges) {
+    if (as<ServiceView>(model[edge.from]).replicas().value_or(1) > 1) edges[edge.from].push_back(edge);
+  }
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     for (std::int64_t number = 2; number <= ServiceView(model[id]).replicas().value_or(1); ++number) {
-      add_replica(model, id, number);
+      add_replica(model, id, number, edges[id]);
     }
   }
   if (model.replicas.empty()) return;
   sort_edges(model);
-  index_kinds(model);
+  mark_finished(model);
 }
 
 }  // namespace herdc::model

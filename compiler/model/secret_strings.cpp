@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "compiler/model/tables.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::model {
@@ -28,12 +30,15 @@ std::vector<SecretView> secrets_in(const Model& model, View value) {
   const AnyView any(value);
   if (const auto secret = as<SecretView>(model, any.as<DeclId>())) return {secret};
   if (!is_template(value)) return {};
-  auto secrets = all<SecretView>(model);
-  std::erase_if(secrets, [&](SecretView secret) {
-    const auto start = std::string(placeholder_start) + secret->name;
-    return any.as_string()->find(start + "}") == std::string::npos &&
-           any.as_string()->find(start + "|") == std::string::npos;
-  });
+  const auto parts = split(*any.as_string(), placeholder_start);
+  std::set<std::string, NaturalLess> names;
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    if (const auto end = parts[i].find_first_of("}|"); end != std::string::npos) {
+      names.insert(parts[i].substr(0, end));
+    }
+  }
+  std::vector<SecretView> secrets;
+  for (const auto& name : names) std::ranges::copy(secrets_named(model, name), std::back_inserter(secrets));
   return secrets;
 }
 

@@ -280,10 +280,10 @@ Replication replication_of(const Model& model, const Declaration& workload) {
 }
 
 bool share_a_host(const Model& model, DeclId one, DeclId other) {
-  const auto hosts = model.hosts_of(one), others = model.hosts_of(other);
-  return std::any_of(hosts.begin(), hosts.end(), [&](HostId host) {
-    return std::find(others.begin(), others.end(), host) != others.end();
-  });
+  auto hosts = model.hosts_of(one);
+  std::ranges::sort(hosts);
+  return std::ranges::any_of(model.hosts_of(other),
+                             [&](HostId host) { return std::ranges::binary_search(hosts, host); });
 }
 
 }  // namespace herdc::model

@@ -179,7 +179,7 @@ void expand(Cluster& cluster, const Run& run) {
   backend::expand(model, run.inputs.origins);
   model::mount_sockets_read_only(model);
   model.node_ports = backend::assign_node_ports(model, cluster.tree.name, lock.node_ports, run.sink);
-  model::index_kinds(model);
+  model::mark_finished(model);
   announce_end("expand", run);
 }
 

@@ -50,9 +50,21 @@ artifact::Document inventory(const backend::Input& input, const std::vector<Play
 void add_resources(const backend::Input& input, const backend::Deployment& deployment, const Tags& tags,
                    artifact::Tree& tree);
 
-/// Adds `awaits_data` or `peer_ports` to `root`, the file of `service` in `ansible/cluster.d`, if a first
-/// boot could otherwise start it without its data.
-void add_first_boot_conditions(const model::Model& model, const backend::Deployment& deployment,
-                               const backend::Deployment::Service& service, artifact::Document& root);
+/// The conditions under which a first boot may start the services of a deployment.
+class FirstBoot {
+ public:
+  explicit FirstBoot(const backend::Deployment& deployment);
+  /// Adds `awaits_data` or `peer_ports` to `root`, the file of `service` in `ansible/cluster.d`, if a first
+  /// boot could otherwise start it without its data.
+  void add_conditions(const model::Model& model, const backend::Deployment::Service& service,
+                      artifact::Document& root) const;
+
+ private:
+  /// Returns whether `service` mounts a volume that it cannot fill by itself.
+  bool awaits_data(const backend::Deployment::Service& service) const;
+
+  backend::Deployment::Names relocated_;  ///< the volumes whose data moves or is restored
+  backend::Deployment::Names with_data_;  ///< the volumes in which a service keeps data
+};
 
 }  // namespace herdc::ansible

@@ -9,23 +9,6 @@
 namespace herdc::ansible {
 namespace {
 
-/// Returns whether `service` mounts a volume that it cannot fill by itself.
-bool awaits_data(const backend::Deployment& deployment, const backend::Deployment::Service& service) {
-  const auto is_declared = [&](const model::Relocation& relocation) {
-    return relocation.action != model::Relocation::Action::leave &&
-           service.mounted_volumes.contains(relocation.volume);
-  };
-  const auto is_irreplaceable = [&](const std::string& volume) {
-    const bool replicates_it = service.is_replicated && service.volumes.contains(volume);
-    return std::ranges::any_of(deployment.services, [&](const auto& writer) {
-      const bool has_data = writer.keeps_data || writer.is_replicated;
-      return !replicates_it && has_data && writer.volumes.contains(volume);
-    });
-  };
-  return std::ranges::any_of(deployment.intent.relocations, is_declared) ||
-         std::ranges::any_of(service.mounted_volumes, is_irreplaceable);
-}
-
 /// Returns the TCP ports at which other hosts may reach `service`.
 artifact::Document peer_ports(model::ServiceView service) {
   auto ports = artifact::Document::array(service->span);
@@ -41,10 +24,28 @@ artifact::Document peer_ports(model::ServiceView service) {
 
 }  // namespace
 
-void add_first_boot_conditions(const model::Model& model, const backend::Deployment& deployment,
-                               const backend::Deployment::Service& service, artifact::Document& root) {
+FirstBoot::FirstBoot(const backend::Deployment& deployment) {
+  for (const auto& relocation : deployment.intent.relocations) {
+    if (relocation.action != model::Relocation::Action::leave) relocated_.insert(relocation.volume);
+  }
+  for (const auto& writer : deployment.services) {
+    if (writer.keeps_data || writer.is_replicated) {
+      with_data_.insert(writer.volumes.begin(), writer.volumes.end());
+    }
+  }
+}
+
+bool FirstBoot::awaits_data(const backend::Deployment::Service& service) const {
+  return std::ranges::any_of(service.mounted_volumes, [&](const std::string& volume) {
+    const bool replicates_it = service.is_replicated && service.volumes.contains(volume);
+    return relocated_.contains(volume) || (!replicates_it && with_data_.contains(volume));
+  });
+}
+
+void FirstBoot::add_conditions(const model::Model& model, const backend::Deployment::Service& service,
+                               artifact::Document& root) const {
   const model::ServiceView view(model[service.id]);
-  if (awaits_data(deployment, service)) {
+  if (awaits_data(service)) {
     root.put("awaits_data", artifact::Document::boolean(true, view->span));
   } else if (service.is_replicated && !service.volumes.empty()) {
     root.put("peer_ports", peer_ports(view));

@@ -269,11 +269,13 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
       is_checked.exists()) {
     root.put("check_ancestry", Document::boolean(*is_checked, is_checked.span()));
   }
+  std::set<std::string_view> services;
+  for (const auto& service : deployment.services) services.insert(service.name);
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations) {
     if (const auto pins = missing_pins(deployment, declaration.name);
-        !pins.empty() && deployment.find_service(declaration.name) == nullptr) {
+        !pins.empty() && !services.contains(declaration.name)) {
       unpinned.put(declaration.name, Document::string(pins, declaration.span));
     }
   }
@@ -334,10 +336,11 @@ void add_resources(const backend::Input& input, const Deployment& deployment, co
   const auto& model = input.model;
   tree.add(artifact::print_json(describe_cluster(model, deployment, tags))
                .finish("ansible/cluster.json", "cluster " + model[model.cluster].name, false));
+  const FirstBoot first_boot(deployment);
   for (const auto& service : deployment.services) {
     auto document = describe_service(input, service, missing_pins(deployment, service.name), tags);
     if (service.is_proxy) add_proxy_urls(deployment, service, document);
-    add_first_boot_conditions(model, deployment, service, document);
+    first_boot.add_conditions(model, service, document);
     const auto& owner = tree.artifacts.at("core/" + service.name + ".sh").owner;
     tree.add(
         artifact::print_json(document).finish("ansible/cluster.d/" + service.name + ".json", owner, false));

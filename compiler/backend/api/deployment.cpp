@@ -17,6 +17,7 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
 #include "compiler/model/stored_secrets.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/engines/launchers.h"
@@ -94,6 +95,10 @@ class DeploymentBuilder {
         paths_by_owner_[file.owner].push_back(path);
       }
     }
+    for (const auto proxy : model::all<model::ProxyView>(model_)) {
+      if (proxy.network() != "bridge" || proxy.vip()) continue;
+      for (const auto host : proxy.on()) bridged_proxy_hosts_.insert(*host);
+    }
   }
 
   Deployment build() && {
@@ -107,7 +112,9 @@ class DeploymentBuilder {
       }
     }
     for (const auto host : model_.retired_hosts) add_host(host);
+    find_backups();
     for (const auto id : input_.graph.start_order) add_service(id);
+    for (auto& service : result_.services) services_[service.id] = &service;
     for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     add_clients();
@@ -160,10 +167,7 @@ class DeploymentBuilder {
       }
     }
     if (pool || !source.public_address.empty() || topology::is_public_address(source.address)) return;
-    for (const auto proxy : model::all<model::ProxyView>(model_)) {
-      host.has_private_proxy |=
-          proxy.network() == "bridge" && !proxy.vip() && std::ranges::count(proxy.on().to_vector(), id) > 0;
-    }
+    host.has_private_proxy = bridged_proxy_hosts_.contains(id);
   }
 
   void add_service(DeclId id) {
@@ -248,10 +252,8 @@ class DeploymentBuilder {
     service.backup_role = job.backup_role().value_or("");
     if (job.backup_role()) service.backup = backup_of(job);
     if (job && !job.schedule()) {
-      for (const auto& edge : model_.edges) {
-        if (edge.to == id && edge.kind == model::EdgeKind::starts) {
-          service.before.push_back(model_[edge.from].name);
-        }
+      for (const auto* edge : model::edges_to(model_, id)) {
+        if (edge->kind == model::EdgeKind::starts) service.before.push_back(model_[edge->from].name);
       }
     }
   }
@@ -265,16 +267,19 @@ class DeploymentBuilder {
                                                                : seconds;
   }
 
+  void find_backups() {
+    for (const auto id : model_.of_kind(BlockType::service)) {
+      if (const auto job = model::job_of(model_, model_[id]); job.backup_role() == "backup") {
+        for (const auto scope : {id, model_[id].owner}) backups_.try_emplace(scope, job->name);
+      }
+    }
+  }
+
   /// Returns the name of the job with the role "backup" that encloses `job` or is beside it, or "".
   std::string backup_of(model::JobView job) const {
     if (job.backup_role() == "backup") return job->name;
-    if (!job->owner.valid()) return "";
-    for (const auto id : model_.of_kind(schema::BlockType::service)) {
-      const auto other = model::job_of(model_, model_[id]);
-      const bool is_related = id == job->owner || model_[id].owner == job->owner;
-      if (is_related && other.backup_role() == "backup") return other->name;
-    }
-    return "";
+    const auto found = backups_.find(job->owner);
+    return job->owner.valid() && found != backups_.end() ? found->second : "";
   }
 
   void add_dependencies(Deployment::Service& service) const {
@@ -367,13 +372,11 @@ class DeploymentBuilder {
   }
 
   void add_mounts() {
-    std::map<DeclId, Deployment::Service*> services;
-    for (auto& service : result_.services) services[service.id] = &service;
     const auto by_host = model::mounts_by_host(model_);
     for (std::uint32_t i = 0; i < by_host.size(); ++i) {
       for (const auto& mount : by_host[i]) {
-        if (!services.contains(mount.service)) continue;
-        services.at(mount.service)
+        if (!services_.contains(mount.service)) continue;
+        services_.at(mount.service)
             ->mounts[model_.hosts[model::HostId{i}].name]
             .push_back({.target = mount.container,
                         .volume = model_[mount.volume].name,
@@ -491,8 +494,8 @@ class DeploymentBuilder {
       for (const auto& target : topology::targets_of(route)) {
         if (!target.port) continue;
         for (const auto port : topology::replica_ports(model_, target.port)) {
-          const auto service = std::ranges::find(result_.services, port->owner, &Deployment::Service::id);
-          if (service == result_.services.end()) continue;
+          if (!services_.contains(port->owner)) continue;
+          auto* service = services_.at(port->owner);
           const bool has_prefix = target.weight || !service->replica_of.empty();
           service->routes.push_back({proxy->name,
                                      fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
@@ -544,7 +547,10 @@ class DeploymentBuilder {
   const model::PxeView pxe_ = topology::server_block<model::PxeView>(model_);
   const std::vector<topology::Launcher> launchers_ = topology::launchers_of(model_);
   std::map<std::string, std::vector<std::string>> paths_by_owner_;
+  std::set<model::HostId> bridged_proxy_hosts_;  ///< except those of a proxy with a virtual IP address
+  std::map<DeclId, std::string> backups_;        ///< the first backup job that a declaration is or owns
   Deployment result_;
+  std::map<DeclId, Deployment::Service*> services_;  ///< those of `result_`
 };
 
 }  // namespace

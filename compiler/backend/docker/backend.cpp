@@ -43,7 +43,8 @@ class Emitter {
     check_shared_access(model_, access_, sink_);
     add_images();
     add_services();
-    for (const auto id : groups(model_)) add_machines(id);
+    auto services = services_by_group();
+    for (const auto id : groups(model_)) add_machines(id, services[id]);
     if (!model_.retired_hosts.empty()) {
       put(retirement_script(addresses(model_.retired_hosts), identity_), backend::retirement_script,
           cluster_owner());
@@ -135,7 +136,7 @@ class Emitter {
                           access_.clients.contains(service.name));
       const auto owner = owner_of(id);
       const auto job = model::job_of(model_, service);
-      put_named(job ? job_script(container, job_settings(model_, job, images_)) : service_script(container),
+      put_named(job ? job_script(container, job_settings(model_, id, images_)) : service_script(container),
                 "core/" + service.name + ".sh", owner, service.span);
       if (container.gate && !container.gate->members.empty()) {
         put_named(members_script(container), "core/" + service.name + "-members.sh", owner, service.span);
@@ -158,12 +159,12 @@ class Emitter {
     return rows;
   }
 
-  void add_machines(DeclId id) {
+  void add_machines(DeclId id, const std::vector<DeclId>& services) {
     if (tree_.is_too_large()) return;
     const auto& machines = model_[id];
     const auto owner = std::string(schema::info(machines.kind).name) + " " + machines.path;
     const auto directory = "machines/" + machines.name + "/";
-    const auto group = group_services(id);
+    const auto group = group_services(id, services);
     auto script = host_setup(id);
     if (!group.services.empty()) {
       script.boot_unit = boot_unit_name(group);
@@ -198,22 +199,33 @@ class Emitter {
                      .architecture_span = topology::architecture_field(model_[id]).span(),
                      .agent = agent_restriction(model_, id),
                      .tasks = task_restriction(model_, id)};
-    result.report_interval = model::evaluator_of(model_).alerts().interval();
+    result.report_interval = evaluator_.alerts().interval();
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     return result;
   }
 
-  /// Collects the services that run on the hosts of a group.
-  GroupServices group_services(DeclId id) const {
-    GroupServices group{cluster_->name, identity_.deployment, model_[id].name, model_[id].span, {}};
+  /// Returns the services that run on the hosts of each group, in start order.
+  std::map<DeclId, std::vector<DeclId>> services_by_group() const {
+    std::map<DeclId, std::vector<DeclId>> services;
     for (const auto service : graph_.start_order) {
+      for (const auto host : model_.hosts_of(service)) {
+        auto& own = services[model_.hosts[host].machines];
+        if (own.empty() || own.back() != service) own.push_back(service);
+      }
+    }
+    return services;
+  }
+
+  /// Describes the `services` that run on the hosts of a group.
+  GroupServices group_services(DeclId id, const std::vector<DeclId>& services) const {
+    GroupServices group{cluster_->name, identity_.deployment, model_[id].name, model_[id].span, {}};
+    for (const auto service : services) {
       const model::ServiceView view(model_[service]);
       GroupServices::Service row{view->name, owner_of(service), view->span, view.on().span()};
       row.runs_once = model::runs_once(model_, view);
       for (const auto host : model_.hosts_of(service)) {
         if (model_.hosts[host].machines == id) row.hosts.push_back(model_.hosts[host].name);
       }
-      if (row.hosts.empty()) continue;
       row.after = dependencies_in(id, service);
       for (const auto entry : view.after_start()) {
         if (!model::awaits_health(view, *entry)) row.after_start.insert(model_[*entry].name);
@@ -253,6 +265,7 @@ class Emitter {
   model::ClusterView cluster_;
   Identity identity_;
   const topology::AccessMatrix access_ = topology::access_matrix(model_);
+  const model::ServiceView evaluator_ = model::evaluator_of(model_);
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
 };

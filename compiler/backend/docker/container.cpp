@@ -11,6 +11,7 @@
 #include "compiler/images/run_options.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
@@ -154,9 +155,8 @@ void add_adoption(ContainerBuilder& builder) {
   }
   builder.container.adopts.push_back({ShellWord::literal(*own + " " + builder.service()->name), own.span()});
   const auto project = own->substr(0, own->find('/') + 1);
-  for (const auto other : model::all<model::ServiceView>(builder.model())) {
-    if (const auto name = other.adopts();
-        name && !project.empty() && name->starts_with(project) && *name != *own) {
+  for (const auto other : model::services_adopting(builder.model(), project)) {
+    if (const auto name = other.adopts(); *name != *own) {
       builder.container.adopts.push_back({ShellWord::literal(*name + " " + other->name), name.span()});
     }
   }

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -88,8 +89,9 @@ std::vector<std::string> on_calendar(const CronSchedule& schedule, const std::st
   return {event(weekdays, days)};
 }
 
-artifact::Lines job_settings(const model::Model& model, model::JobView job, const image::Contexts& images) {
+artifact::Lines job_settings(const model::Model& model, model::DeclId id, const image::Contexts& images) {
   const auto quoted = [](const std::string& text) { return artifact::ShellWord::literal(text).text(); };
+  const auto job = model::job_of(model, model[id]);
   const auto mode = model::mode_of(job);
   artifact::Lines lines(job->span);
   lines.add(fmt::format("job={}", to_text(mode)), job.schedule().span());
@@ -110,10 +112,9 @@ artifact::Lines job_settings(const model::Model& model, model::JobView job, cons
   }
   if (job.backup_role() == "first") {
     lines.add("is_first_backup=yes", job.backup_role().span());
-    const auto waits_for_job = [&](const auto& edge) {
-      return edge.kind == model::EdgeKind::starts && model[edge.to].path == job->path;
-    };
-    if (std::ranges::none_of(model.edges, waits_for_job)) lines.add("may_fail=yes", job.backup_role().span());
+    if (std::ranges::count(model::edges_to(model, id), model::EdgeKind::starts, &model::Edge::kind) == 0) {
+      lines.add("may_fail=yes", job.backup_role().span());
+    }
   }
   if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());

@@ -16,7 +16,7 @@ namespace herdc::docker {
 std::vector<std::string> on_calendar(const CronSchedule& schedule, const std::string& time_zone);
 
 /// Renders the variables of a job's script that a service's script lacks.
-artifact::Lines job_settings(const model::Model& model, model::JobView job, const image::Contexts& images);
+artifact::Lines job_settings(const model::Model& model, model::DeclId id, const image::Contexts& images);
 
 /// Converts the resource of a job's container to that of the job, for `herdc plan`.
 backend::Resource job_resource(backend::Resource container, model::JobView job,

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/links.h"
@@ -54,10 +55,9 @@ void add_host_entries(ContainerBuilder& builder) {
   add_host_entries_of(builder, builder.id(), builder.service().on().span(), added);
   // Services come first: hosts are usually reached through a service, which is then the better origin.
   for (const auto kind : {schema::BlockType::service, schema::BlockType::machines}) {
-    for (const auto& edge : builder.model().edges) {
-      if (edge.from == builder.id() && builder.model()[edge.to].kind == kind &&
-          !builder.model().jobs.contains(edge.to)) {
-        add_host_entries_of(builder, edge.to, edge.span, added);
+    for (const auto* edge : model::edges_from(builder.model(), builder.id())) {
+      if (builder.model()[edge->to].kind == kind && !builder.model().jobs.contains(edge->to)) {
+        add_host_entries_of(builder, edge->to, edge->span, added);
       }
     }
   }

@@ -7,6 +7,7 @@
 #include "compiler/images/quoting.h"
 #include "compiler/images/steps.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -47,7 +48,7 @@ bool writes_to(const model::Model& model, model::ServiceView service, VolumeView
 
 /// Returns the services that write to the volume's directory, followed by the jobs that do.
 std::vector<model::ServiceView> writers_of(const model::Model& model, VolumeView volume) {
-  auto writers = model::all<model::ServiceView>(model);
+  auto writers = model::services_mounting(model, volume);
   std::erase_if(writers, [&](auto service) { return !writes_to(model, service, volume); });
   std::ranges::stable_partition(writers, [&](auto service) { return !model::job_of(model, service); });
   return writers;

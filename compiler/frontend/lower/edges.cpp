@@ -87,19 +87,16 @@ class EdgeBuilder {
     if (auto& use = model_.edges[entry->second].name_use; !use.known()) use = edge.name_use;
   }
 
-  /// Returns the services and jobs that write to a volume, except the jobs that guard or restore volumes.
-  std::vector<DeclId> guarded_writers(DeclId volume) const {
-    const auto writes = [&](auto view) {
-      for (const auto& [target, mount] : view.mounts()) {
-        if (mount.volume() && *mount.volume() == volume && !mount.read_only().is_true()) return true;
-      }
-      return false;
-    };
-    std::vector<DeclId> writers;
+  /// Returns the services and jobs that write to each volume, except the jobs that guard or restore volumes.
+  std::map<DeclId, std::set<DeclId>> find_guarded_writers() const {
+    std::map<DeclId, std::set<DeclId>> writers;
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
       const auto job = model::as<model::JobView>(model_[id]);
       if (!job.guards().empty() || !job.restores().empty()) continue;
-      if (writes(job) || writes(model::as<model::ServiceView>(model_[id]))) writers.push_back(id);
+      for (const auto& [target, mount] :
+           job ? job.mounts() : model::as<model::ServiceView>(model_[id]).mounts()) {
+        if (mount.volume() && !mount.read_only().is_true()) writers[*mount.volume()].insert(id);
+      }
     }
     return writers;
   }
@@ -114,7 +111,7 @@ class EdgeBuilder {
     const auto job = model::as<model::JobView>(model_[id]);
     for (const auto entry : job.before()) add_wait(*entry, id, entry.span());
     for (const auto volume : job.guards()) {
-      for (const auto writer : guarded_writers(*volume)) add_wait(writer, id, volume.span());
+      for (const auto writer : guarded_writers_[*volume]) add_wait(writer, id, volume.span());
     }
     for (const auto entry : job ? job.after() : model::as<model::ServiceView>(model_[id]).after()) {
       if (model_[*entry].kind == BlockType::job) add_wait(id, *entry, entry.span());
@@ -188,8 +185,7 @@ class EdgeBuilder {
     const auto options = model::build_options(model::ImageView(model_[image]));
     const auto chain = dockerfile::stage_chain(parsed, options);
     for (const auto& reference : dockerfile::references(parsed, options)) {
-      const auto target =
-          reference.is_stage ? DeclId{} : model::declared_image(model_, image, reference.text);
+      const auto target = reference.is_stage ? DeclId{} : images_.find(image, reference.text);
       if (!target.valid()) {
         record_missing_module(reference.text);
         continue;
@@ -249,6 +245,8 @@ class EdgeBuilder {
 
   Evaluator& ev_;
   Model& model_;
+  const model::DeclaredImages images_{model_};
+  std::map<DeclId, std::set<DeclId>> guarded_writers_ = find_guarded_writers();
   std::map<std::tuple<DeclId, DeclId, EdgeKind>, std::size_t> added_;  ///< the index of each edge
   std::set<std::pair<DeclId, DeclId>> waits_;  ///< each declaration with a job that it explicitly waits for
   std::multimap<DeclId, Read> service_reads_;  ///< the ordered reads of services, by reader

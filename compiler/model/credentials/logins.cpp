@@ -1,5 +1,6 @@
 #include "compiler/model/credentials/logins.h"
 
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/workloads.h"
 
@@ -33,15 +34,18 @@ Logins logins_of(const Model& model, DeclId id) {
   const auto declared = all_logins(model);
   Logins needed;
   if (declared.empty()) return needed;
-  const auto pool = as<SlavesView>(model[id]);
-  for (const auto& edge : model.edges) {
-    if (edge.kind == EdgeKind::builds &&
-        (pool ? topology::serves(model, pool, model[edge.from]) : edge.from == id)) {
-      if (const auto login = declared.find(registry_of_image(model, model[edge.to]));
-          login != declared.end()) {
-        needed.insert(*login);
-      }
+  const auto add = [&](const Edge& edge) {
+    if (edge.kind != EdgeKind::builds) return;
+    if (const auto login = declared.find(registry_of_image(model, model[edge.to])); login != declared.end()) {
+      needed.insert(*login);
     }
+  };
+  if (const auto pool = as<SlavesView>(model[id])) {
+    for (const auto& edge : model.edges) {
+      if (topology::serves(model, pool, model[edge.from])) add(edge);
+    }
+  } else {
+    for (const auto* edge : edges_from(model, id)) add(*edge);
   }
   return needed;
 }

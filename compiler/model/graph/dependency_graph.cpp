@@ -7,6 +7,7 @@
 #include <set>
 
 #include "compiler/model/start_order.h"
+#include "compiler/model/tables.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::graph {
@@ -122,11 +123,15 @@ void start_joiners_first(const Model& model, Subgraph& subgraph) {
     const auto joined = model::as<model::ServiceView>(model[joiner]).after_start().to_vector();
     if (joined.empty()) continue;
     const auto earlier = with_dependencies(subgraph, joiner);
-    for (const auto& edge : model.edges) {
-      if (edge.kind == EdgeKind::starts && std::ranges::count(joined, edge.to) > 0 &&
-          subgraph.index.contains(edge.from) && !earlier.contains(edge.from) &&
-          model::awaits_health(model::ServiceView(model[edge.from]), edge.to)) {
-        subgraph.add(edge.from, joiner, edge);
+    std::set<const Edge*> waits;  // in the order of the model
+    for (const auto id : joined) {
+      std::ranges::copy(model::edges_to(model, id), std::inserter(waits, waits.end()));
+    }
+    for (const auto* edge : waits) {
+      if (edge->kind == EdgeKind::starts && subgraph.index.contains(edge->from) &&
+          !earlier.contains(edge->from) &&
+          model::awaits_health(model::ServiceView(model[edge->from]), edge->to)) {
+        subgraph.add(edge->from, joiner, *edge);
       }
     }
   }

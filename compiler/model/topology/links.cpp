@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "compiler/model/start_order.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
@@ -63,12 +64,10 @@ std::optional<Link> link_of(const Model& model, const model::Edge& edge,
 }  // namespace
 
 std::vector<Link> links_of(const Model& model, ServiceView client) {
-  const auto id = model.id_of(client);
   const auto settings = settings_of(model, client);
   std::vector<Link> links;
-  for (const auto& edge : model.edges) {
-    if (edge.from != id) continue;
-    const auto link = link_of(model, edge, settings);
+  for (const auto* edge : model::edges_from(model, model.id_of(client))) {
+    const auto link = link_of(model, *edge, settings);
     if (!link) continue;
     // An ordered and an unordered read of one service are two adjacent edges.
     if (links.empty() || &*links.back().target != &*link->target) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/model/tables.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
@@ -74,8 +75,8 @@ std::string server_prefix(const model::Model& model, model::PortView port) {
 
 std::vector<model::PortView> replica_ports(const model::Model& model, model::PortView port) {
   std::vector ports = {port};
-  for (const auto& [replica, original] : model.replicas) {
-    if (original == port->owner) ports.push_back(model::ServiceView(model[replica]).ports()[port->key]);
+  for (const auto replica : model::replicas_of(model, port->owner)) {
+    ports.push_back(model::ServiceView(model[replica]).ports()[port->key]);
   }
   return ports;
 }

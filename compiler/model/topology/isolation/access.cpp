@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -215,6 +216,12 @@ class MatrixBuilder {
                            is_remote_address);
     }
     result_.addresses.insert(socket.addresses.begin(), socket.addresses.end());
+    for (const auto* places : {&socket.addresses, &socket.open_hosts}) {
+      for (const auto& place : *places) {
+        published_[{place, socket.first == socket.last ? socket.first : 0}].insert(
+            destination_name(service, port));
+      }
+    }
     destination.sockets.push_back(std::move(socket));
   }
 
@@ -280,12 +287,14 @@ class MatrixBuilder {
       return;
     }
     bool is_declared = false;
-    for (const auto& [name, destination] : result_.destinations) {
-      if (destination.is_declared &&
-          std::ranges::any_of(destination.sockets, [&](const auto& one) { return wanted.overlaps(one); })) {
-        is_declared = true;
-        narrowed_.insert(original_of(model_, destination.service));
-        grant(name, span);
+    for (const auto first : {number, std::int64_t{0}}) {
+      for (const auto& name : published_[{address, first}]) {
+        const auto& destination = result_.destinations.at(name);
+        if (std::ranges::any_of(destination.sockets, [&](const auto& one) { return wanted.overlaps(one); })) {
+          is_declared = true;
+          narrowed_.insert(original_of(model_, destination.service));
+          grant(name, span);
+        }
       }
     }
     if (!is_declared) grant_socket(fmt::format("{}:{}", address, number), {}, wanted, span);
@@ -547,9 +556,9 @@ class MatrixBuilder {
         if (is_mesos) grant(name, role.span());
       }
     }
-    for (const auto& edge : model_.edges) {
-      if (edge.from != id || model_[edge.to].kind != BlockType::app) continue;
-      if (std::ranges::count(uses_[id], edge.to, &model::AddressUse::to) == 0) grant_agents(edge.span);
+    for (const auto* edge : model::edges_from(model_, id)) {
+      if (model_[edge->to].kind != BlockType::app) continue;
+      if (std::ranges::count(uses_[id], edge->to, &model::AddressUse::to) == 0) grant_agents(edge->span);
     }
   }
 
@@ -617,6 +626,8 @@ class MatrixBuilder {
   std::set<std::string> all_hosts_;               ///< the same
   Socket agents_;                                 ///< all ports of the agents
   std::map<std::string, DeclId> service_named_;
+  /// The names of the declared destinations, by an address or host and by the port, which is 0 for a range.
+  std::map<std::pair<std::string, std::int64_t>, std::set<std::string>> published_;
   std::map<DeclId, std::vector<DeclId>> instances_;  ///< the services that run a declared service or proxy
   std::map<DeclId, std::vector<const model::AddressUse*>> uses_;  ///< by their reader
   std::set<std::string> agent_apis_;                              ///< the names of those destinations
