@@ -20,7 +20,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
     add(path, with_banner().add(text));
   };
 
-  const auto deployment = backend::describe_deployment(input, tree);
+  const auto deployment = backend::describe_without_ledger(input, tree);
   const auto plays = plays_of(input.model, deployment);
   const auto tags = tags_of(input.model, deployment);
   add_resources(input, deployment, tags, tree);

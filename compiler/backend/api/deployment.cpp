@@ -133,7 +133,6 @@ class DeploymentBuilder {
     result_.intent = {model::relocations_of(model_), model_.plan_suppressions};
     for (const auto& delivery : model::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
-    result_.ledger = ledger::ledger_of(model_);
     add_dependents();
     mark_monitoring();
     for (const auto secret : model::all<model::SecretView>(model_)) {
@@ -645,8 +644,14 @@ bool has_route_to(const model::Model& model, const artifact::Tree& tree, const s
   return false;
 }
 
-Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
+Deployment describe_without_ledger(const Input& input, const artifact::Tree& tree) {
   return DeploymentBuilder(input, tree).build();
+}
+
+Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
+  auto deployment = describe_without_ledger(input, tree);
+  deployment.ledger = ledger::ledger_of(input.model);
+  return deployment;
 }
 
 /// What every host needs, even a retired one.

@@ -259,6 +259,8 @@ bool has_route_to(const model::Model& model, const artifact::Tree& tree, const s
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);
+/// Works like `describe_deployment`, but leaves the ledger empty. Only its own backend needs it.
+Deployment describe_without_ledger(const Input& input, const artifact::Tree& tree);
 
 /// Describes the recorded build of an image for one architecture.
 Deployment::Image describe_image(const std::string& name, const image::Context& context,

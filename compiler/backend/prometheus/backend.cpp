@@ -84,7 +84,7 @@ class Emitter {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto evaluator = model::evaluator_of(input.model);
   if (!evaluator) return;
-  const Cluster cluster{input.model, input.sources, evaluator, backend::describe_deployment(input, tree),
+  const Cluster cluster{input.model, input.sources, evaluator, backend::describe_without_ledger(input, tree),
                         checks::describe_failures(input.model)};
   Emitter(cluster, tree, sink).run();
 }
