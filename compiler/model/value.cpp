@@ -65,6 +65,16 @@ const Value* Record::find(schema::FieldId field) const {
 }
 
 const Value* PerHost::find(HostId host) const {
+  // The hosts are usually in ascending order, but need not be.
+  for (std::size_t low = 0, high = values.size(); low < high;) {
+    const auto middle = low + (high - low) / 2;
+    if (values[middle].first == host) return &values[middle].second;
+    if (values[middle].first < host) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
   for (const auto& [id, value] : values) {
     if (id == host) return &value;
   }

@@ -141,19 +141,37 @@ EvalResult apply_to_entry(Evaluator& ev, const schema::Type& map_type, Value cur
   return result;
 }
 
+/// Returns the label of an entry block that has a constant one, or null.
+const std::string* constant_label(const Assignment& assignment) {
+  const bool has_label = assignment.kind == Assignment::Kind::entries && !assignment.block->for_clause &&
+                         assignment.block->label;
+  return has_label ? constant_key(*assignment.block->label) : nullptr;
+}
+
 /// Returns whether `assignment` is an entry block whose constant label is not `key`.
 bool is_other_entry(const Assignment& assignment, const std::string& key) {
-  if (assignment.kind != Assignment::Kind::entries || assignment.block->for_clause ||
-      !assignment.block->label) {
-    return false;
-  }
-  const auto* label = constant_key(*assignment.block->label);
+  const auto* label = constant_label(assignment);
   return label != nullptr && *label != key;
+}
+
+/// Returns the assignments for each label, in order, including those without a constant label.
+std::map<std::string_view, Assignments> assignments_by_label(const Assignments& assignments) {
+  std::map<std::string_view, Assignments> by_label;
+  Assignments unlabeled;
+  for (const auto& assignment : assignments) {
+    if (const auto* label = constant_label(assignment)) {
+      by_label.try_emplace(*label, unlabeled).first->second.push_back(assignment);
+    } else {
+      unlabeled.push_back(assignment);
+      for (auto& entry : by_label) entry.second.push_back(assignment);
+    }
+  }
+  return by_label;
 }
 
 EvalResult compute_entry(Evaluator& ev, const schema::Type& map_type, const Assignments& all,
                          const std::string& key) {
-  Assignments relevant;  // A proxy can have thousands of routes.
+  Assignments relevant;
   std::ranges::remove_copy_if(all, std::back_inserter(relevant),
                               [&](const auto& one) { return is_other_entry(one, key); });
   const auto assignments = enabled_assignments(ev, relevant);
@@ -185,8 +203,11 @@ EvalResult collect_entries(Evaluator& ev, DeclId id, const schema::Field& field,
                            const Assignments& assignments, const model::Map& keys, Span span) {
   model::Map entries;
   bool failed = false;
+  const auto by_label = assignments_by_label(assignments);  // A proxy can have thousands of routes.
   for (const auto& [key, placeholder] : keys) {
-    auto value = evaluate_entry(ev, id, field, assignments, key, ev.instance(id).decl->name.span);
+    const auto own = by_label.find(key);
+    auto value = evaluate_entry(ev, id, field, own == by_label.end() ? assignments : own->second, key,
+                                ev.instance(id).decl->name.span);
     failed |= !value;
     if (!value || value->is_none()) continue;
     value->position = placeholder.position;

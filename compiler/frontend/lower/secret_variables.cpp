@@ -28,10 +28,20 @@ class SecretVariables {
  private:
   using Variable = model::Typed<std::string>;
 
+  void find_taken_names() {
+    for (const auto& other : model_.declarations) {
+      taken_.emplace(other.path, &other);
+      if (other.kind == schema::BlockType::secret && (other.in_use || !other.library)) {
+        taken_.emplace(other.name, &other);
+      }
+    }
+  }
+
   void add_variables(model::Declaration& workload) {
     const auto field = schema::find_field(workload.kind, "secret_env");
     const model::ListView<Variable> variables(field ? workload.find(*field) : nullptr);
     if (variables.empty()) return;
+    if (taken_.empty()) find_taken_names();
 
     const model::MapView<model::AnyView> written(workload.find(*schema::find_field(workload.kind, "env")));
     auto env = written ? written.items() : model::Map();
@@ -64,11 +74,9 @@ class SecretVariables {
       return false;
     }
     // An equal name must not give a container the value of a secret that nothing in its source references.
-    const auto taken = std::ranges::find_if(model_.declarations, [&](const model::Declaration& other) {
-      const bool is_stored_as = other.kind == schema::BlockType::secret && other.name == name;
-      return other.path == name || (is_stored_as && (other.in_use || !other.library));
-    });
-    if (taken == model_.declarations.end()) return true;
+    const auto found = taken_.find(name);
+    if (found == taken_.end()) return true;
+    const auto* taken = found->second;
     report(fmt::format("the name of its secret, `{}`, is already declared", name))
         .with_note(taken->span, "declared here")
         .with_hint(taken->kind == schema::BlockType::secret
@@ -91,6 +99,7 @@ class SecretVariables {
 
   model::Model& model_;
   DiagnosticSink& sink_;
+  std::map<std::string_view, const model::Declaration*> taken_;  ///< the first one with each name
   std::vector<model::Declaration> secrets_;
   std::map<std::string, DeclId> ids_;  ///< of `secrets_`, by name
 };

@@ -174,16 +174,24 @@ Diagnostic& Diagnostic::as_harm(bool is_harmful) {
 }
 
 Diagnostic& DiagnosticSink::add(Diagnostic diagnostic) {
+  positions_.emplace(diagnostic.code.number, diagnostic.span, list_.size());
   return list_.emplace_back(std::move(diagnostic));
 }
 
 Diagnostic* DiagnosticSink::find(const Code& code, Span place) {
   if (hidden_.contains(code.number)) return nullptr;
-  const auto found = std::find_if(list_.begin(), list_.end(), [&](const Diagnostic& diagnostic) {
-    return diagnostic.code.number == code.number && (!place.known() || diagnostic.span == place) &&
-           !is_suppressed(diagnostic);
-  });
-  return found == list_.end() ? nullptr : &*found;
+  const auto matches = [&](const Diagnostic& diagnostic) {
+    return diagnostic.code.number == code.number && !is_suppressed(diagnostic);
+  };
+  if (!place.known()) {
+    const auto found = std::ranges::find_if(list_, matches);
+    return found == list_.end() ? nullptr : &*found;
+  }
+  const auto end = positions_.lower_bound({code.number, place, list_.size()});
+  for (auto at = positions_.lower_bound({code.number, place, 0}); at != end; ++at) {
+    if (auto& diagnostic = list_[std::get<2>(*at)]; matches(diagnostic)) return &diagnostic;
+  }
+  return nullptr;
 }
 
 bool DiagnosticSink::has_syntax_error_in(Span place) const {
@@ -269,6 +277,7 @@ std::vector<std::pair<Diagnostic, Suppression>> DiagnosticSink::suppressed() con
 }
 
 std::vector<Diagnostic> DiagnosticSink::take_since(std::size_t mark) {
+  for (auto i = mark; i < list_.size(); ++i) positions_.erase({list_[i].code.number, list_[i].span, i});
   const auto first = list_.begin() + static_cast<std::ptrdiff_t>(mark);
   std::vector<Diagnostic> taken(std::make_move_iterator(first), std::make_move_iterator(list_.end()));
   list_.erase(first, list_.end());

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -92,7 +93,7 @@ bool covers(const Suppression& suppression, const Diagnostic& diagnostic);
 class DiagnosticSink {
  public:
   /// Reports a diagnostic from the catalog. Returns it for adding notes and hints; later reports do not
-  /// invalidate the reference.
+  /// invalidate the reference. To change its span, use `take_since` and `add`.
   template <class... Args>
   Diagnostic& report(const Definition<Args...>& definition, Span span,
                      const std::type_identity_t<Args>&... args) {
@@ -159,6 +160,7 @@ class DiagnosticSink {
   bool is_tolerated(const Diagnostic& diagnostic) const { return tolerates_harm_ && diagnostic.is_harm; }
 
   std::deque<Diagnostic> list_;
+  std::set<std::tuple<int, Span, std::size_t>> positions_;  ///< the code, span and index of each, for `find`
   std::vector<Suppression> suppressions_;
   std::set<int> hidden_;
   std::string today_;

@@ -23,16 +23,16 @@ std::vector<std::uint32_t> find_line_starts(std::string_view text) {
 }  // namespace
 
 FileId SourceMap::add(std::string path, std::string text) {
+  const FileId id{static_cast<std::uint32_t>(files_.size())};
+  ids_.emplace(path, id);
   auto starts = find_line_starts(text);
   files_.push_back({std::move(path), std::move(text), std::move(starts)});
-  return FileId{static_cast<std::uint32_t>(files_.size() - 1)};
+  return id;
 }
 
 std::optional<FileId> SourceMap::find(std::string_view path) const {
-  const auto found =
-      std::find_if(files_.begin(), files_.end(), [&](const auto& file) { return file.path == path; });
-  if (found == files_.end()) return std::nullopt;
-  return FileId{static_cast<std::uint32_t>(found - files_.begin())};
+  const auto found = ids_.find(path);
+  return found == ids_.end() ? std::nullopt : std::optional(found->second);
 }
 
 std::string_view SourceMap::text(Span span) const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,6 +55,7 @@ class SourceMap {
 
  private:
   std::deque<SourceFile> files_;
+  std::map<std::string, FileId, std::less<>> ids_;
 };
 
 }  // namespace herdc
