@@ -81,9 +81,9 @@ check_engine() {
         | $(<"$runtime/kubernetes/changes.jq")")
       ;;
   esac
-  run jq -Rsr --arg drift '' --arg notes '' --arg changed_secrets '' --arg method replace --arg health healthy \
-    "$(<"$runtime/launcher/describe.jq") | [(.changes | length), .keeps_images // false] | @text" <<<"$lines"
-  assert_equal "[1,$3]" "$output"
+  write_file "$FAKE/changes" "$lines"
+  run_bash launcher/report 'work=$FAKE json=yes; report 3>&1'
+  assert_equal "[1,$3]" "$(jq -c '[(.changes | length), .keeps_images // false]' <<<"$stdout")"
 }
 
 @test "each engine tells a change of an image from that of another field" {

@@ -70,10 +70,10 @@ END
 @test "the labels in which a launcher keeps its records are not named" {
   local changes=$'labels.org.herdc.cluster: a -> b\nMeta[org.herdc.cluster]: a -> b\nlabels.tier: a -> b\n'
   changes+='deployment/web spec.template.metadata.annotations.herdc/secrets: a -> b'
+  write_file "$FAKE/changes" "$changes"
+  run_bash launcher/report 'work=$FAKE json=yes; report 3>&1'
   assert_equal 'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b' \
-    "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
-      --arg changed_secrets '' \
-      --from-file "$repository/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')"
+    "$(jq -r '.changes | join(", ")' <<<"$stdout")"
 }
 
 @test "the output of apt is not part of the progress of a launch" {
