@@ -24,13 +24,17 @@ launch_main() {
 
 # A launch selects the ancestors of the selected jobs too. With their old parents, the new ones could form a cycle.
 engine_prepare() {
-  local i parent
+  local i child parent
+  local -A parents=()
   set_given_address "${given[chronos]-${HERD_CHRONOS-}}"
-  [[ $mode == launch ]] || return 0
+  [[ $mode == launch && ${#selected[@]} != 0 ]] || return 0
+  while read -r child parent; do
+    parents[$child]+=" $parent"
+  done < <(cd -- "$directory" && jq -r '"\(.name) \(.parents[]?)"' ./*.json)
   for ((i = ${#workloads[@]} - 1; i >= 0; i--)); do
     select_workload "${workloads[i]}"
-    is_among "${selected[@]}" || continue
-    for parent in $(jq -r '.parents[]?' "$directory/$name.json"); do
+    is_selected || continue
+    for parent in ${parents[$name]-}; do
       select_also "$parent"
     done
   done

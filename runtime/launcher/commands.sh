@@ -16,7 +16,7 @@ stop_postponing() { may_postpone=''; }
 decide() {
   : >"$work/changes"
   if [[ $kind == app ]]; then
-    set_excuses "$(print_excuses)"
+    find_excuses
   fi
   choose_count
   engine compare

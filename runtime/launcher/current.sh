@@ -39,7 +39,7 @@ is_among() {
   return 1
 }
 
-is_selected() { ((${#selected[@]} == 0)) || is_among "${selected[@]}"; }
+is_selected() { [[ ${#selected[@]} == 0 || -n ${selected_words["=$name"]-}${selected_words["=$id"]-} ]]; }
 
 # start_deadline SECONDS
 start_deadline() {

@@ -24,7 +24,7 @@ find_health() {
 
 # Adds the reasons for a bad health, and the risks of a good one.
 explain_status() {
-  local unused restart
+  local unused restart first=${hosts%% *} padded=" ${hosts// /  } "
   if [[ $health == @(failed|unhealthy|starting) ]]; then
     if [[ $kind == app ]]; then
       engine explain
@@ -35,10 +35,10 @@ explain_status() {
       set_notes "$notes"$'\n'"if the cause of the crashes is gone, \`$restart\` starts new tasks, which have none"
     fi
   fi
-  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then
-    set_summary "$summary, all on ${hosts%% *}"
+  if [[ $hosts == *' '* && -z ${padded//" $first "/} ]]; then
+    set_summary "$summary, all on $first"
   fi
-  unused=$(grep -c ' unused ' "$work/instances") || return 0
+  [[ -s $work/instances ]] && unused=$(grep -c ' unused ' "$work/instances") || return 0
   set_summary "$summary, $unused stopped with data"
 }
 

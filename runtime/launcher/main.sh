@@ -213,6 +213,7 @@ start_up() {
   done
   make_work_directory
   begin_report
+  index_mounts
   trap shut_down EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP

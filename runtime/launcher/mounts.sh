@@ -16,6 +16,16 @@
 import common/lists common/messages launcher/current launcher/data launcher/engine launcher/options launcher/process
 import launcher/state launcher/tables ledger/conflicts
 
+declare -gA mount_paths=() # the sorted paths of each app in `data_mounts`, one on each line
+
+index_mounts() {
+  local key
+  ((${#data_mounts[@]} > 0)) || return 0
+  while IFS= read -r key; do
+    mount_paths[${key%%:*}]+=${key#*:}$'\n'
+  done < <(printf '%s\n' "${!data_mounts[@]}" | LC_ALL=C sort)
+}
+
 # find_volume_name PATH: returns in REPLY the name of the volume that the current app declares at a path, or the path.
 find_volume_name() {
   REPLY=${data_mounts["$name:$1"]-}
@@ -29,7 +39,7 @@ is_declared_as() {
   [[ ${row#* } == "$1 "* ]]
 }
 
-declares_data() { [[ " ${!data_mounts[*]}" == *" $name:"* ]]; }
+declares_data() { [[ -n ${mount_paths[$name]-} ]]; }
 
 # --- The launch record ---
 
@@ -38,27 +48,32 @@ was_excused() { [[ $'\n'$recorded_excuses$'\n' == *$'\n'"$1"$'\n'* ]]; }
 
 # uses_storage STORAGE: tests whether the current app declares it, or has it now.
 uses_storage() {
-  local key
-  for key in "${!data_mounts[@]}"; do
-    [[ $key != "$name":* || ${data_mounts[$key]#* * } != "$1" ]] || return 0
-  done
-  [[ $'\n'$(engine mounts live) == *$'\n'"$1"$'\t'* ]]
+  local path storage
+  while IFS= read -r path && [[ -n $path ]]; do
+    [[ ${data_mounts["$name:$path"]#* * } != "$1" ]] || return 0
+  done <<<"${mount_paths[$name]-}"
+  engine mounts live >"$work/mounts" || abort "$failed" "cannot process the state of $id"
+  while IFS=$'\t' read -r storage _; do
+    [[ $storage != "$1" ]] || return 0
+  done <"$work/mounts"
+  return 1
 }
 
-# Prints the excuses for the launch record of the desired definition.
-print_excuses() {
-  local key location storage
-  for key in "${!data_mounts[@]}"; do
-    if [[ $key == "$name":* ]] && is_declared_as transient "${key#*:}"; then
-      printf 'transient %s\n' "${key#*:}"
+# Sets `excuses` for the launch record of the desired definition.
+find_excuses() {
+  local path location storage found=''
+  while IFS= read -r path; do
+    if is_declared_as transient "$path"; then
+      found+=$'\n'"transient $path"
     fi
-  done | LC_ALL=C sort
+  done <<<"${mount_paths[$name]-}"
   for location in "${left_locations[@]}"; do
     storage=${location#*:}
     if [[ $location == "$scheduler":* ]] && { was_excused "left $storage" || uses_storage "$storage"; }; then
-      printf 'left %s\n' "$storage"
+      found+=$'\n'"left $storage"
     fi
   done
+  set_excuses "${found:1}"
 }
 
 # --- The ledgers ---

@@ -51,6 +51,8 @@ former_owners=()                                  # from --take-over
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
 
+declare -gA selected_words=() # has the key =WORD for each of `selected`, which may name thousands of apps
+
 # --- For engines ---
 
 add_options() { options+=("$@"); }
@@ -58,7 +60,12 @@ remove_options() { unsupported+=("$@"); }
 set_environment_help() { environment_help=$1; }
 set_default_wait() { default_wait=$1; }
 set_given_address() { given_address=$1; }
-select_also() { selected+=("$@"); }
+
+# select_also WORD
+select_also() {
+  selected+=("$1")
+  selected_words["=$1"]=yes
+}
 
 # --- For the commands ---
 
@@ -155,7 +162,7 @@ parse_options() {
           *) usage_error "unknown option $1" ;;
         esac
         ;;
-      *) selected+=("$1") ;;
+      *) select_also "$1" ;;
     esac
     shift
   done

@@ -28,6 +28,8 @@ drift=''   # explains why that is not the declared count
 record=''  # the new launch record, as JSON
 blocker='' # why there is no rollback
 
+count_option='' # the option that `drift` recommends, which takes several processes to word
+
 changed_secrets='' # the names of those of which the scheduler stores another value, separated by spaces
 
 # The health.
@@ -97,7 +99,7 @@ choose_count() {
   fi
   if [[ $count != "$declared_count" ]]; then
     drift="instances: $count live, $declared_count declared; keeping the live count"
-    drift+=" (use $(launch_option --instances=set) to change it)"
+    drift+=" (use ${count_option:=$(launch_option --instances=set)} to change it)"
   fi
 
   if [[ $mode == rollback ]]; then
