@@ -2,7 +2,13 @@
 # normalize both sides, to describe a change and to examine an app that was edited or has no record.
 
 def is_empty: . == null or . == [] or . == {};
-def without_empty: walk(if type == "object" then with_entries(select(.value | is_empty | not)) else . end);
+
+# With `walk` and `with_entries`, this would take more than twice as long.
+def without_empty:
+  if type == "object" then
+    [keys_unsorted[] as $key | {($key): (.[$key] | without_empty | select(is_empty | not))}] | add // {}
+  elif type == "array" then map(without_empty)
+  else . end;
 
 # Converts legacy fields to networks and portMappings (Marathon 1.5), portDefinitions (1.1) and fetch (0.15).
 def current_fields:
