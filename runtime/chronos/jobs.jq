@@ -3,6 +3,8 @@
 def seconds: .[:19] + "Z" | fromdate;
 def start: .schedule | split("/")[1] | seconds;
 def period: .schedule | split("/")[2];
+def zone: .scheduleTimeZone // "UTC";
+def is_overdue($now): .schedule and (.disabled | not) and start < ($now | seconds) - 300;
 def is_manual: .schedule // "" | startswith("R/2200-");
 def months: period | capture("^P(?<n>[0-9]+)M$").n | tonumber;
 def step: period | capture("^PT?(?<n>[0-9]+)(?<unit>[DHM])$") | (.n | tonumber) * {D: 86400, H: 3600, M: 60}[.unit];
@@ -21,6 +23,13 @@ def follows($desired): try ((.schedule | startswith("R/")) and period == ($desir
   and (start as $start | ($desired | next($start)) == $start)) catch false;
 
 def state: {successCount, errorCount, errorsSinceLastSuccess, lastSuccess, lastError};
+
+# Derives the live state of launcher/state.sh from a job, or from null. Its description holds the launch record.
+def live_variables($cluster): (.description | parse_record | record_variables) + {exists: (. != null),
+  marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)};
+
+# Returns the state of each job in /jobs/summary by name.
+def run_states: [.jobs[]? | {(.name | strings): .state}] | add // {};
 
 # The fields that a definition controls, by path. Chronos adds defaults, and stores the parents as a set.
 def settings: {disabled: false, softError: false, highPriority: false, executor: "", parents: []} + .

@@ -20,12 +20,11 @@ fetch_jobs() {
   fetch_jobs
 }
 
-# Reads the job from the last list. Its description holds the launch record.
+# Reads the job from the last list.
 engine_fetch() {
   query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live" ||
     abort "$failed" "cannot process the state of $id"
-  load live --arg cluster "$own_marker" '(.description | parse_record | record_variables) + {exists: (. != null),
-    marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)}'
+  load live --arg cluster "$own_marker" 'live_variables($cluster)'
 }
 
 refresh() {
@@ -46,7 +45,7 @@ with_live() { query live --slurpfile file "$work/desired" "${@:2}" "\$file[0] as
 engine_compare() {
   set_method keep
   with_live 'values | differences($desired)' >"$work/changes"
-  zone=$(query desired '.scheduleTimeZone // "UTC"')
+  zone=$(query desired zone)
   if [[ $mode == launch && (-s $work/changes || $(query live .description) != "$record") ]]; then
     check_time_zone
   fi

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The engine of chronos/launch.sh. The sources of Chronos's behaviours are cited in herdc's tests/fakes/chronos.py.
 # shellcheck disable=SC2016 # a quoted `$` is literal
-import chronos/jobs chronos/runs common/messages common/paths launcher/current launcher/engine launcher/http
-import launcher/json launcher/main launcher/options launcher/process launcher/tables
+import chronos/jobs chronos/runs chronos/survey common/messages common/paths launcher/commands launcher/current
+import launcher/engine launcher/http launcher/json launcher/main launcher/options launcher/process launcher/tables
 
 launch_main() {
   describe_engine chronos Chronos curl
@@ -18,7 +18,7 @@ launch_main() {
     'marathon-credentials=FILE Read user:password for Marathon from FILE'
 
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
-    engine_health engine_apply engine_wait engine_list engine_has_data engine_remove engine_run
+    engine_health engine_apply engine_wait engine_list engine_has_data engine_remove engine_run engine_survey
   run_launcher "$@"
 }
 

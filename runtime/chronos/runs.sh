@@ -19,25 +19,27 @@ engine_health() {
 
 fetch_run_state() {
   fetch summary "$api/jobs/summary"
-  run_state=$(query summary --arg name "$name" 'first(.jobs[]? | select(.name == $name).state) // "idle"')
+  run_state=$(query summary --arg name "$name" 'run_states[$name] // "idle"')
 }
 
-# Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
-last_task() (
+# Prints an object with the state of each job's last task, unless no master can be read. Only the leader does not
+# redirect.
+last_tasks() (
   local master
   use_mesos_login
   for master in ${masters//,/ }; do
     set_addresses "http://$master"
     limit_download send '/master/tasks?limit=1000&order=des' --fail --max-time 10 >"$work/tasks" 2>/dev/null || continue
-    query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
-      | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+    query tasks -c '.tasks | map(select(.name | strings | startswith("ChronosTask:"))) | group_by(.name)
+      | map(max_by(.id | split(":")[1]) | {(.name | ltrimstr("ChronosTask:")): .state}) | add | values' 2>/dev/null |
+      grep . && return 0
   done
   return 0
 )
 
-is_overdue() {
-  holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'
-}
+last_task() { last_tasks | jq -r --arg name "$name" '.[$name] | values'; }
+
+is_overdue() { holds live --arg now "$(TZ=$zone date +%FT%T)" 'is_overdue($now)'; }
 
 # Chronos counts neither a run that it cannot start nor a task that was rejected or killed.
 examine_run() {

@@ -7,6 +7,15 @@ readonly postponed=4   # the result for an app that is waited for last, and for 
 declare -gA results=() # the exit status of each launch, by name
 may_postpone=yes
 
+# select_workload ROW: makes a row of `workloads` the current app or job.
+select_workload() {
+  set_current "$1"
+  reset_state
+  reset_report
+  use_substitute ''
+  engine select
+}
+
 # set_result STATUS: records how the launch of the current app or job has ended.
 set_result() { results[$name]=$1; }
 
@@ -50,6 +59,14 @@ decide() {
   if [[ $method == keep && -s $work/changes ]]; then
     set_method 'update in place'
   fi
+}
+
+# Succeeds if no dependency has failed or is postponed.
+has_launched_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    [[ ${results[$other]-0} == 0 ]] || return 1
+  done
 }
 
 # Exits if a dependency has failed and this launch would change something. Exits with `postponed` for an unchanged app

@@ -29,6 +29,7 @@
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.
 # engine_data_in_other_namespaces is for elsewhere.sh, if the engine has namespaces.
+# engine_survey is for survey.sh, if the scheduler can list everything that decides whether an app or a job has changed.
 # An engine leaves out the hooks that only its unsupported options or kinds need.
 import common/messages
 
@@ -38,6 +39,7 @@ server=''      # the product that receives the requests, for messages
 client=''      # the program that sends them
 
 declare -gA hooks=() # the engine's functions, by their names without `engine_`
+substitute=''        # a function that receives the calls of all hooks instead
 
 # describe_engine NAME SERVER CLIENT
 describe_engine() {
@@ -61,7 +63,12 @@ provide_hooks() {
   done
 }
 
+# use_substitute FUNCTION|''
+use_substitute() { substitute=$1; }
+
 has_hook() { [[ -n ${hooks[$1]-} ]]; }
 
 # engine HOOK [ARG...]: calls the engine's function engine_HOOK.
-engine() { "${hooks[$1]}" "${@:2}"; }
+engine() { "${substitute:-call_hook}" "$@"; }
+
+call_hook() { "${hooks[$1]}" "${@:2}"; }

@@ -24,6 +24,12 @@ add_definitions() {
   done
 }
 
+# define_filter SIGNATURE PATH: makes the program in a file available as a function.
+define_filter() {
+  read_filter "$2"
+  definitions+="def $1: $REPLY;"
+}
+
 add_definitions launcher/common.jq
 
 # query FILE [OPTION]... FILTER: runs jq on $work/FILE.
@@ -45,11 +51,26 @@ edit() {
   mv -- "$work/edited" "$work/$1" || abort_unwritable
 }
 
-# digest_of FILE PROGRAM: prints a digest of the result. Adding 0 makes all versions of jq print a number alike.
-digest_of() {
-  query "$1" -cS "$2"' | walk(if type == "number" then . + 0 else . end)' |
-    if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -c 1-32
+# print_canonical FILE PROGRAM: prints each result on one line. Adding 0 makes all versions of jq print a number alike.
+# That is slow, and before 1.7, which keeps the spelling of a literal, it changes only -0.
+print_canonical() {
+  query "$1" -cS "$2"' | if (1.0 | tojson) == "1" and (tojson | test("-0[,}\\]]") | not) then .
+    else walk(if type == "number" then . + 0 else . end) end'
 }
+
+# print_digests PATH...: prints a digest of each file.
+print_digests() {
+  if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum -a 256 "$@"; fi | cut -c 1-32
+}
+
+# digest_of FILE PROGRAM: prints a digest of the result.
+digest_of() { print_canonical "$@" | print_digests -; }
+
+# digests_of FILE PROGRAM: prints a digest of each result. It can be called once for each temporary directory.
+digests_of() (
+  mkdir -- "$work/results" && cd -- "$work/results" || exit
+  print_canonical "$@" | split -l 1 -a 4 && print_digests ./*
+)
 
 # true_or_false BOOLEAN: prints a Boolean as other programs spell it.
 true_or_false() {

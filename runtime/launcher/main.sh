@@ -1,20 +1,12 @@
 # shellcheck shell=bash
 # The steps of every ENGINE/launch.sh. engine.sh lists the functions that an engine supplies.
 import common/messages common/pins launcher/commands launcher/current launcher/engine launcher/mounts
-import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/tables
+import launcher/options launcher/owners launcher/process launcher/report launcher/state launcher/survey launcher/tables
 
 connected=''               # the scheduler that requests go to
 declare -gA is_declared=() # by SCHEDULER/NAME
 postponed_rows=()
 has_failed=''
-
-# select_workload ROW: makes a row of `workloads` the current app or job.
-select_workload() {
-  set_current "$1"
-  reset_state
-  reset_report
-  engine select
-}
 
 # Prepares the requests to the current scheduler.
 connect() {
@@ -65,43 +57,72 @@ launch_isolated() {
   esac
 }
 
+# handle_unchanged ROW: handles the current app or job with the findings of a survey.
+handle_unchanged() {
+  use_substitute answer_from_survey
+  if is_read_only || has_launched_dependencies; then
+    handle_connected
+    set_result 0
+  else
+    launch_isolated "$1"
+  fi
+  use_substitute ''
+}
+
 # handle_declared ROW: ROW must be the current app or job.
 handle_declared() {
-  : >"$work/changes"
-  if [[ $mode == launch ]] && ! require_pins "$name"; then
-    set_method keep
-    set_notes "skipped: herd.lock does not pin ${missing_pins[$name]}"
-    raise "$failed"
-    report
+  if has_finding; then
+    handle_unchanged "$1"
   elif [[ $mode == launch && -z $dry_run ]]; then
     connect
     engine ping || true # the subshell could not remember which address works
     launch_isolated "$1"
+    if [[ ${results[$name]} != "$postponed" ]]; then
+      forget_findings
+    fi
   else
     connect
     handle_connected
   fi
 }
 
+# handle_rows ROW...
+handle_rows() {
+  local i
+  local -a rows=("$@")
+  for i in "${!rows[@]}"; do
+    select_workload "${rows[i]}"
+    : >"$work/changes"
+    if [[ $mode == launch ]] && ! require_pins "$name"; then
+      set_method keep
+      set_notes "skipped: herd.lock does not pin ${missing_pins[$name]}"
+      raise "$failed"
+      report
+      continue
+    fi
+    if needs_survey; then
+      connect
+      take_survey "${rows[@]:i:largest_survey}"
+      start_deadline "$wait_seconds"
+    fi
+    handle_declared "${rows[i]}"
+  done
+}
+
 handle_all_declared() {
   local row
-  for row in "${workloads[@]}"; do
-    set_current "$row"
-    is_declared["$scheduler/$name"]=yes
-  done
-
+  local -a rows=()
   for row in "${workloads[@]}"; do
     select_workload "$row"
+    is_declared["$scheduler/$name"]=yes
     if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
-      handle_declared "$row"
+      rows+=("$row")
     fi
   done
 
+  handle_rows "${rows[@]}"
   stop_postponing
-  for row in "${postponed_rows[@]}"; do
-    select_workload "$row"
-    handle_declared "$row"
-  done
+  handle_rows "${postponed_rows[@]}"
 }
 
 # --- Undeclared apps and jobs, and agents ---
@@ -179,6 +200,7 @@ handle_agent() {
 check_names() {
   local row word only=${given[scheduler]-}
   local -A known=()
+  ((${#selected[@]} + ${#restarted[@]} > 0)) || return 0
   for row in "${workloads[@]}"; do
     select_workload "$row"
     if [[ ${only:-$scheduler} == "$scheduler" ]]; then

@@ -19,11 +19,12 @@ import launcher/state launcher/tables ledger/conflicts
 declare -gA mount_paths=() # the sorted paths of each app in `data_mounts`, one on each line
 
 index_mounts() {
-  local key
+  local keys key
   ((${#data_mounts[@]} > 0)) || return 0
+  keys=$(printf '%s\n' "${!data_mounts[@]}" | LC_ALL=C sort) || abort "$could_not_run" "cannot sort the mounts"
   while IFS= read -r key; do
     mount_paths[${key%%:*}]+=${key#*:}$'\n'
-  done < <(printf '%s\n' "${!data_mounts[@]}" | LC_ALL=C sort)
+  done <<<"$keys"
 }
 
 # find_volume_name PATH: returns in REPLY the name of the volume that the current app declares at a path, or the path.

@@ -52,12 +52,18 @@ reset_state() {
 reset_health() { crashes='' keeps_crashing='' failures='' hosts='' updated=0 health=absent; }
 
 # load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
-# Exits unless those that are used in arithmetic are numbers.
 load() {
-  local assignments number
+  local assignments
   read_filter "${*: -1}"
   assignments=$(query "${@:1:$#-1}" "$REPLY | assignments") || abort "$failed" "cannot process the state of $id"
-  eval "$assignments"
+  assign_state "$assignments"
+}
+
+# assign_state ASSIGNMENTS: runs the output of jq's `assignments`. Exits unless the variables that are used in
+# arithmetic are numbers.
+assign_state() {
+  local number
+  eval "$1"
   for number in "$live_count" "$updated"; do
     [[ $number =~ ^(0|[1-9][0-9]{0,8})?$ ]] || abort "$failed" "the state of $id has an invalid count: ${number::40}"
   done
@@ -102,6 +108,7 @@ choose_count() {
     drift+=" (use ${count_option:=$(launch_option --instances=set)} to change it)"
   fi
 
+  [[ -z $substitute ]] || return 0 # only the engine submits a record
   if [[ $mode == rollback ]]; then
     instances=$recorded_count next_excuses=$recorded_excuses
   fi

@@ -2,7 +2,7 @@
 # The engine of marathon/launch.sh.
 # shellcheck disable=SC2016 # a quoted `$` is literal
 import launcher/current launcher/engine launcher/http launcher/json launcher/main launcher/options marathon/agents
-import marathon/commands marathon/state marathon/tasks
+import marathon/commands marathon/state marathon/survey marathon/tasks
 
 launch_main() {
   local credentials='Read user:password from FILE, which must be accessible only to its owner'
@@ -18,7 +18,7 @@ launch_main() {
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
     engine_health engine_instances engine_destroy engine_apply engine_wait engine_explain engine_abandon \
     engine_was_healthy engine_list engine_has_data engine_remove engine_previous engine_restore engine_drain \
-    engine_undrain engine_mounts engine_silent_hosts
+    engine_undrain engine_mounts engine_silent_hosts engine_survey
   run_launcher "$@"
 }
 

@@ -8,6 +8,15 @@
 
 def record_app($id):
   {$id, cmd: "true", instances: 0, cpus: 0.1, mem: 32, portDefinitions: [], labels: {"org.herdc.record": tojson}};
+def stored_record: .labels["org.herdc.record"] | parse_record;
+
+# Select the fields of a definition that its digest covers, and those of a live app that its fingerprint covers.
+def digested: del(.instances);
+def fingerprinted: normal | del(.instances);
+
+# Derives the live state of launcher/state.sh from an app, or from null.
+def live_variables($cluster): {exists: (. != null), live_version: .version, live_count: .instances,
+  marker: (if . then .labels["org.herdc.cluster"] else $cluster end)};
 
 # Returns the digest of the source from which Marathon's copy with this fingerprint came, or null.
 def digest_for($fingerprint): [., .healthy[]? | select(.fingerprint == $fingerprint)][0].digest;

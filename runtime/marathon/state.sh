@@ -10,10 +10,9 @@ fingerprint='' # the digest of Marathon's copy of the definition, without `insta
 
 fetch_live() {
   fetch live "/v2/apps$id" '.app.id | type == "string"'
-  load live --arg cluster "$own_marker" '.app | {exists: (. != null), live_version: .version, live_count: .instances,
-    marker: (if . then .labels["org.herdc.cluster"] else $cluster end)}'
+  load live --arg cluster "$own_marker" '.app | live_variables($cluster)'
   if [[ -n $exists ]]; then
-    fingerprint=$(digest_of live '.app | normal | del(.instances)')
+    fingerprint=$(digest_of live '.app | fingerprinted')
   fi
 }
 
@@ -23,7 +22,7 @@ engine_fetch() {
   echo '{}' >"$work/record"
   [[ -n $exists ]] || return 0
   fetch record "/v2/apps$records$id" '.app.id | type == "string"'
-  edit record '.app.labels["org.herdc.record"] | parse_record'
+  edit record '.app | stored_record'
   load record --arg live "$fingerprint" '.digest = (digest_for($live) // .digest) | record_variables'
 }
 
@@ -43,7 +42,7 @@ engine_read() {
   local new_digest new_count
   cp -- "$directory/$name.json" "$work/desired" || abort "$could_not_run" "cannot read $directory/$name.json"
   new_count=$(query desired .instances)
-  new_digest=$(digest_of desired 'del(.instances)')
+  new_digest=$(digest_of desired digested)
   set_declared "$new_digest" "$new_count"
 }
 

@@ -5,7 +5,7 @@
 set(default general/commands general/every_command init build/linked_runtime general/surface)
 list(APPEND default lock/package_review general/sessions) # for the promises of SECURITY.md
 set(sweep build/many_apps check/corpus check/evil check/fixes check/hostile features/chronos features/recordings
-          plan/literals)
+          features/surveys plan/literals)
 
 file(GLOB subjects CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.py */*.py)
 list(FILTER subjects EXCLUDE REGEX "^helpers/|/__init__")

@@ -21,6 +21,7 @@ POST /_control accepts a JSON object with these keys:
   drop       Number of changes of apps with instances to apply without responding
   refuse     Number of such changes to answer with status 500 without applying them
   tasks      [{"host", "ports"}]: the tasks that every app lists
+  show       {"id": members}: lists these members of an app, such as its tasks, instead of the actual ones
   replay     {"path": response}: answers these GET requests with recorded responses
   scale      {"id": instances}: scales apps, as an operator would
   apps       {"id": app}: creates apps, as another client would
@@ -212,7 +213,7 @@ class Marathon:
         app["tasks"] += self.control.get("tasks", [])
         if identity in self.failures:
             app["lastTaskFailure"] = self.failures[identity]
-        return app
+        return app | self.control.get("show", {}).get(identity, {})
 
     # --- Responses, as (status, document) ---
 
@@ -220,8 +221,9 @@ class Marathon:
         self.tick()
         if method == "GET" and path in self.control.get("replay", {}):
             return 200, self.control["replay"][path]
-        if path == "/v2/apps" and method == "GET":  # api/v2/AppsResource.scala: only `show` embeds tasks and failures
-            return 200, {"apps": [{k: v for k, v in self.shown(i).items() if k not in ("tasks", "lastTaskFailure")}
+        if path == "/v2/apps" and method == "GET":  # api/v2/AppsResource.scala and InfoEmbedResolver.scala
+            omitted = () if query.get("embed") == "apps.failures" else ("tasks", "lastTaskFailure")
+            return 200, {"apps": [{k: v for k, v in self.shown(i).items() if k not in omitted}
                                   for i in sorted(self.apps)]}
         if path == "/v2/deployments" and method == "GET":
             return 200, [{k: v for k, v in d.items() if k not in ("since", "stuck", "fails")} for d in self.deployments]

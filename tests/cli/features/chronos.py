@@ -10,6 +10,7 @@ import unittest.mock
 import urllib.request
 
 from herdc import ROOT, Case, main
+from launchers import count_processes, patch_launcher
 from plan.changes import Plan
 
 CLUSTER = """\
@@ -308,12 +309,56 @@ class Launcher(Compiled):
         self.launch("--prune", "--take-over=demo/staging/")
         self.happened("POST restore")
 
-    def test_chronos_is_found_through_marathon(self):
+    def start_marathon(self):
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
             port = free.getsockname()[1]
         self.start("marathon.py", str(port), "127.0.0.1")
-        marathon = f"http://127.0.0.1:{port}"
+        return f"http://127.0.0.1:{port}"
+
+    def test_unchanged_jobs_cost_no_processes(self):
+        def cost(count):
+            names = [f"j{i}" for i in range(count)]
+            self.deploy("".join(job(name, 'schedule = "0 4 * * *"') for name in names))
+            return [count_processes(self.script, self.launch, *words) for words in (["--status"], ["--json", *names])]
+
+        self.assertEqual(cost(2), cost(4))
+
+    def test_a_survey_changes_no_verdict(self):
+        """The fake Marathon replays the responses of Chronos and Mesos, which the fake Chronos cannot produce."""
+        marathon = self.start_marathon()
+        edits = {"failed": {"errorsSinceLastSuccess": 1}, "edited": {"cpus": 7}, "foreign": {"ownerName": "ops"},
+                 "overdue": {"schedule": "R/2020-01-01T04:00:00Z/P1D"}, "unrecorded": {"description": ""}}
+        names = [*edits, "finished", "killed", "queued", "running"]
+        jobs = "".join(job(name, 'schedule = "0 4 * * *"') for name in names) + RESTORE + COMPRESS
+        self.deploy(jobs + EXPORT)
+        self.build(jobs + EXPORT.replace("csv", "tsv") + job("absent", 'schedule = "manual"'))
+        tasks = [{"name": f"ChronosTask:{name}", "id": f"ct:{time}:0:{name}:", "state": f"TASK_{state}"}
+                 for name, time, state in (("finished", 1, "KILLED"), ("finished", 2, "FINISHED"),
+                                           ("killed", 2, "KILLED"), ("killed", 1, "FINISHED"))]
+        host, port = marathon.removeprefix("http://").split(":")
+        self.api("/_control", {"replay": {
+            "/v2/apps/chronos": {"app": {"id": "/chronos", "env": {"CHRONOS_MASTERS": f"{host}:{port}"},
+                                         "tasks": [{"host": host, "ports": [1, int(port)]}]}},
+            "/v1/scheduler/jobs": [one | edits.get(one["name"], {}) for one in self.api("/v1/scheduler/jobs")],
+            "/v1/scheduler/jobs/summary": {"jobs": [{"name": "queued", "state": "queued"},
+                                                    {"name": "running", "state": "1 running"}]},
+            "/master/tasks": {"tasks": tasks}}}, marathon)
+
+        def run(settings):
+            self.api("/_requests", url=marathon)
+            with patch_launcher(self.script, f"offer_seconds=0 {settings}"):
+                output = self.launch("--status", "--json", "--marathon", marathon, chronos=False)
+            return output, sum("summary" in one["path"] for one in self.api("/_requests", url=marathon))
+
+        (surveyed, few), (separate, many) = run(""), run("attempts_left=0")
+        self.assertEqual(surveyed, separate)
+        self.assertEqual(many - few, len(["failed", "finished", "running", "restore", "compress", "unrecorded"]) - 1)
+        for text in "ended as TASK_KILLED", "has not started", "stays queued", "cpus: 7 ->":
+            self.assertEqual(surveyed.count(text), 1, text)
+
+    def test_chronos_is_found_through_marathon(self):
+        marathon = self.start_marathon()
         self.build(RESTORE)
         self.assertIn("runs no task of /chronos", self.launch("--marathon", marathon, code=2, chronos=False))
         tasks = [{"host": "127.0.0.1", "state": "TASK_KILLED", "ports": [1, self.port]}]
