@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import commands
+import launcher
 import peers
 from measure import HERDC, Failed, run, work_directory
 from shapes import SHAPES
@@ -15,6 +16,7 @@ from shapes import SHAPES
 PARTS = {
     "peers": "A build from nothing against Pkl and `cp -r`, for 10 to 10,000 apps",
     **{name: shape.description for name, shape in SHAPES.items()},
+    "launcher": "The launcher of Marathon, for up to 1,000 unchanged apps",
 }
 DEFAULT_PARTS = [name for name in PARTS if name not in SHAPES or SHAPES[name].is_default]
 
@@ -48,6 +50,8 @@ def describe_machine(work):
 def run_part(work, name, options):
     if name == "peers":
         peers.benchmark(work, options)
+    elif name == "launcher":
+        launcher.benchmark(work, options)
     else:
         commands.benchmark(work, name, SHAPES[name], options)
 

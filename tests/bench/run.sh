@@ -2,8 +2,8 @@
 # Benchmarks the program that $HERDC names, or else a release build. Run it on an idle machine.
 #
 #   tests/bench/run.sh [--runs N] [--small] [PART...]
-#                                   Time the commands on several shapes of input, and a build against Pkl and `cp -r`.
-#                                   --help lists the parts. The part `peers` needs `pkl` in PATH.
+#                                   Time the commands on several shapes of input, a build against Pkl and `cp -r`, and
+#                                   a launcher. --help lists the parts. The part `peers` needs `pkl` in PATH.
 #   tests/bench/run.sh --audit      Compare `herdc audit` of a 1 GB archive with sha256sum instead
 #   tests/bench/run.sh --contexts   Measure the effect of ignored directories on `herdc check` instead
 #   tests/bench/run.sh --deploy     Measure deployments to 200 hosts, and the probe of one host, instead; requires root
