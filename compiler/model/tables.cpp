@@ -1,5 +1,7 @@
 #include "compiler/model/tables.h"
 
+#include <fmt/format.h>
+
 #include <map>
 
 #include "compiler/model/build_options.h"
@@ -37,21 +39,25 @@ Groups<std::string_view, SecretView> secrets_by_name(const Model& model) {
   return groups;
 }
 
-/// Returns the host paths of `volume` as one string, or its path in the source if it has none.
-std::string storage_key(VolumeView volume) {
-  if (!volume.host_path()) return volume->path;
+/// Returns a string that is equal for two volumes if they are the same, or have the same `host_path`.
+std::string storage_key(const Model& model, VolumeView volume) {
+  if (!volume.host_path()) return std::to_string(model.id_of(*volume).index);
+  const auto& path = *volume.host_path().raw();
+  const auto* by_host = path.get<PerHost>();
+  if (by_host == nullptr) return "\n" + word(model, path);
   std::string key;
-  for (const auto path : volume.host_path().variants()) key += "\n" + path.value_or("");
+  for (const auto& [host, own] : by_host->values) key += fmt::format("{} {}\n", host.index, word(model, own));
   return key;
 }
 
+template <bool only_writers>
 Groups<std::string, ServiceView> services_by_storage(const Model& model) {
   Groups<std::string, ServiceView> groups;
   for (const auto service : all<ServiceView>(model)) {
     for (const auto& [target, mount] : service.mounts()) {
       const auto volume = as<VolumeView>(model, mount.volume());
-      if (!volume) continue;
-      auto& group = groups[storage_key(volume)];
+      if (!volume || (only_writers && mount.read_only().is_true())) continue;
+      auto& group = groups[storage_key(model, volume)];
       if (group.empty() || &*group.back() != &*service) group.push_back(service);
     }
   }
@@ -105,7 +111,11 @@ std::vector<SecretView> secrets_named(const Model& model, std::string_view name)
 }
 
 std::vector<ServiceView> services_mounting(const Model& model, VolumeView volume) {
-  return group_in(model, services_by_storage, storage_key(volume));
+  return group_in(model, &services_by_storage<false>, storage_key(model, volume));
+}
+
+std::vector<ServiceView> services_writing(const Model& model, VolumeView volume) {
+  return group_in(model, &services_by_storage<true>, storage_key(model, volume));
 }
 
 std::vector<ServiceView> services_adopting(const Model& model, std::string_view prefix) {

@@ -35,8 +35,10 @@ std::vector<HostId> hosts_named(const Model& model, std::string_view name);
 /// Returns the secrets in use that are called `name`. There are several only after an error.
 std::vector<SecretView> secrets_named(const Model& model, std::string_view name);
 
-/// Returns the services that mount `volume` or another one with the same host paths, sorted by name.
+/// Returns the services that mount `volume` or another one with the same `host_path`, sorted by name.
 std::vector<ServiceView> services_mounting(const Model& model, VolumeView volume);
+/// Returns those of `services_mounting` whose mount is writable.
+std::vector<ServiceView> services_writing(const Model& model, VolumeView volume);
 
 /// Returns the services that adopt a container of the Compose project with `prefix`, such as "shop/". They
 /// are sorted by name.

@@ -31,25 +31,9 @@ void check_mount_target(DiagnosticSink& sink, const std::string& target, Span sp
   if (image::is_kernel_directory(target)) sink.report(catalog::kernel_directory, span, target);
 }
 
-/// Returns whether `service` mounts `volume` or its host path for writing.
-bool writes_to(const model::Model& model, model::ServiceView service, VolumeView volume) {
-  bool writes = false;
-  for (const auto& [target, mount] : service.mounts()) {
-    const auto other = model::as<VolumeView>(model, mount.volume());
-    const auto path = other.host_path();
-    if (&*other != &*volume &&
-        !(path && volume.host_path() && model::same(*path.raw(), *volume.host_path().raw()))) {
-      continue;
-    }
-    writes |= !mount.read_only().is_true();
-  }
-  return writes;
-}
-
 /// Returns the services that write to the volume's directory, followed by the jobs that do.
 std::vector<model::ServiceView> writers_of(const model::Model& model, VolumeView volume) {
-  auto writers = model::services_mounting(model, volume);
-  std::erase_if(writers, [&](auto service) { return !writes_to(model, service, volume); });
+  auto writers = model::services_writing(model, volume);
   std::ranges::stable_partition(writers, [&](auto service) { return !model::job_of(model, service); });
   return writers;
 }
