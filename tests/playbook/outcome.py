@@ -44,11 +44,18 @@ def state(port_of="", route_to="admin", version=1):
     lines = ledger("admin workload service - any", *([f"{port_of} port 80/tcp a"] if port_of else []))
     return {"ledger/all.tsv": "# A comment\n" + "\n".join(lines) + "\n",
             "haproxy/edge.routes": f"pattern example.com backend=main targets={route_to}\n",
-            "herd.manifest.json": json.dumps({"files": {"service admin": {"core/admin.sh": version}}})}
+            "herd.manifest.json": json.dumps({"files": {"service admin": {"core/admin.sh": {"sha256": version}}}})}
+
+
+def with_app(files, **members):
+    """Returns `files` with a manifest that has only the app `shop`, whose entry gets `members`."""
+    entry = {"sha256": 1, **members}
+    return {**files, "herd.manifest.json": json.dumps({"files": {"app shop": {"marathon/shop.json": entry}}})}
 
 
 PORT = Overlap("port", handover(("admin", "a"), ("web", "a"), "port 80/tcp"))
 ROUTE = Overlap("route", lost_route("edge", "admin"))
+APP_LINE = "shop\tworkload\tapp\t-\tany"
 
 
 class EarlierCommit(unittest.TestCase):
@@ -85,6 +92,15 @@ class EarlierCommit(unittest.TestCase):
         self.assertEqual(self.advised([ROUTE], state(), state(route_to="web"), both), 1)
         self.assertEqual(self.advised([ROUTE], state(), state(), state(version=2), both), 2)
         self.assertIsNone(self.advised([ROUTE], state(), state(), both, both))
+
+    def test_a_commit_with_only_stateless_apps(self):
+        apps = with_app({"ledger/all.tsv": ""}, ledger=APP_LINE)
+        self.assertEqual(self.advised([PORT], state("admin"), apps, state("web")), 1)
+
+    def test_a_line_that_moves_into_the_manifest_is_no_update(self):
+        rerouted = state(route_to="web")
+        states = with_app(state()), with_app(rerouted, ledger=APP_LINE), with_app(rerouted, ledger=APP_LINE, sha256=2)
+        self.assertEqual(self.advised([Overlap("route", lost_route("edge", "shop"))], *states), 1)
 
     def test_each_refusal_must_be_split(self):
         self.assertIsNone(self.advised([PORT, ROUTE], state("admin"), state(), state("web", "web", 2)))
