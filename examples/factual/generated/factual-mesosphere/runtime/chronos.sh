@@ -26,6 +26,8 @@ add_runtime_file chronos/jobs.jq <<'END_OF_RUNTIME_FILE'
 def seconds: .[:19] + "Z" | fromdate;
 def start: .schedule | split("/")[1] | seconds;
 def period: .schedule | split("/")[2];
+def zone: .scheduleTimeZone // "UTC";
+def is_overdue($now): .schedule and (.disabled | not) and start < ($now | seconds) - 300;
 def is_manual: .schedule // "" | startswith("R/2200-");
 def months: period | capture("^P(?<n>[0-9]+)M$").n | tonumber;
 def step: period | capture("^PT?(?<n>[0-9]+)(?<unit>[DHM])$") | (.n | tonumber) * {D: 86400, H: 3600, M: 60}[.unit];
@@ -44,6 +46,13 @@ def follows($desired): try ((.schedule | startswith("R/")) and period == ($desir
   and (start as $start | ($desired | next($start)) == $start)) catch false;
 
 def state: {successCount, errorCount, errorsSinceLastSuccess, lastSuccess, lastError};
+
+# Derives the live state of launcher/state.sh from a job, or from null. Its description holds the launch record.
+def live_variables($cluster): (.description | parse_record | record_variables) + {exists: (. != null),
+  marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)};
+
+# Returns the state of each job in /jobs/summary by name.
+def run_states: [.jobs[]? | {(.name | strings): .state}] | add // {};
 
 # The fields that a definition controls, by path. Chronos adds defaults, and stores the parents as a set.
 def settings: {disabled: false, softError: false, highPriority: false, executor: "", parents: []} + .
@@ -76,6 +85,26 @@ def children_first:
   | if $parents == . then .[] else (. - $parents)[], ($parents | children_first) end;
 END_OF_RUNTIME_FILE
 
+# ==== chronos/unchanged.jq ============================================================================================
+add_runtime_file chronos/unchanged.jq <<'END_OF_RUNTIME_FILE'
+# Prints the findings of a survey. The input is an array of {name, desired, job}, and $digests has a line for each.
+# $runs has the parts of the object {states, tasks, times}, unless the runs do not matter.
+
+# Tests whether examine_run would neither wait nor find a failure.
+def has_ordinary_runs($run):
+  $run.times[.desired | zone] as $now
+  | ($run.states[.name] // "idle") as $state
+  | ($run.tasks[.name] | IN(null, "TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED", "TASK_FAILED"))
+    and $state != "queued" and ($state != "idle" or (.job | is_overdue($now) | not));
+
+($digests | split("\n")) as $lines
+| (reduce $runs[] as $part ({}; . * $part)) as $run
+| range(length) as $i | .[$i]
+| select(.desired as $desired | .job | isempty(differences($desired)))
+| select($runs == [] or has_ordinary_runs($run))
+| finding((.job | live_variables($cluster)) + {digest: $lines[$i]}; .job | health; [])
+END_OF_RUNTIME_FILE
+
 # ==== chronos/jobs.sh =================================================================================================
 # Reading, comparing and changing the jobs of Chronos.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
@@ -96,12 +125,11 @@ fetch_jobs() {
   fetch_jobs
 }
 
-# Reads the job from the last list. Its description holds the launch record.
+# Reads the job from the last list.
 engine_fetch() {
   query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live" ||
     abort "$failed" "cannot process the state of $id"
-  load live --arg cluster "$own_marker" '(.description | parse_record | record_variables) + {exists: (. != null),
-    marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)}'
+  load live --arg cluster "$own_marker" 'live_variables($cluster)'
 }
 
 refresh() {
@@ -122,7 +150,7 @@ with_live() { query live --slurpfile file "$work/desired" "${@:2}" "\$file[0] as
 engine_compare() {
   set_method keep
   with_live 'values | differences($desired)' >"$work/changes"
-  zone=$(query desired '.scheduleTimeZone // "UTC"')
+  zone=$(query desired zone)
   if [[ $mode == launch && (-s $work/changes || $(query live .description) != "$record") ]]; then
     check_time_zone
   fi
@@ -204,25 +232,27 @@ engine_health() {
 
 fetch_run_state() {
   fetch summary "$api/jobs/summary"
-  run_state=$(query summary --arg name "$name" 'first(.jobs[]? | select(.name == $name).state) // "idle"')
+  run_state=$(query summary --arg name "$name" 'run_states[$name] // "idle"')
 }
 
-# Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
-last_task() (
+# Prints an object with the state of each job's last task, unless no master can be read. Only the leader does not
+# redirect.
+last_tasks() (
   local master
   use_mesos_login
   for master in ${masters//,/ }; do
     set_addresses "http://$master"
     limit_download send '/master/tasks?limit=1000&order=des' --fail --max-time 10 >"$work/tasks" 2>/dev/null || continue
-    query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
-      | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+    query tasks -c '.tasks | map(select(.name | strings | startswith("ChronosTask:"))) | group_by(.name)
+      | map(max_by(.id | split(":")[1]) | {(.name | ltrimstr("ChronosTask:")): .state}) | add | values' 2>/dev/null |
+      grep . && return 0
   done
   return 0
 )
 
-is_overdue() {
-  holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'
-}
+last_task() { last_tasks | jq -r --arg name "$name" '.[$name] | values'; }
+
+is_overdue() { holds live --arg now "$(TZ=$zone date +%FT%T)" 'is_overdue($now)'; }
 
 # Chronos counts neither a run that it cannot start nor a task that was rejected or killed.
 examine_run() {
@@ -252,6 +282,37 @@ engine_run() {
   log "queued; $(advice --status "\`herdc status\`") shows the result"
 }
 
+# ==== chronos/survey.sh ===============================================================================================
+# Finding the unchanged jobs in the last list; see launcher/survey.sh.
+# shellcheck disable=SC2016 # the variables in single quotes are those of jq
+
+# Prints what examine_run would read, for all jobs in $work/listed.
+print_runs() {
+  local one
+  request GET "$api/jobs/summary"
+  [[ $status == 200 ]] || return 1
+  query response '{states: run_states}'
+  last_tasks | jq '{tasks: .}'
+  for one in $(query listed --slurp 'map(.desired | zone) | unique[]'); do
+    jq -n --arg zone "$one" --arg now "$(TZ=$one date +%FT%T)" '{times: {($zone): $now}}'
+  done
+}
+
+# The list is in the parent of the survey's directory.
+engine_survey() {
+  query ../jobs -c --slurpfile declared "$work/declared" \
+    'indexed(.name) as $jobs | $declared[] | . + {job: $jobs[.name]} | select(.job)' >"$work/listed"
+  [[ -s $work/listed ]] || return 0
+
+  digests_of listed .desired >"$work/digests"
+  if is_read_only; then
+    print_runs
+  fi >"$work/runs"
+  define_filter health chronos/health.jq
+  query listed --slurp --rawfile digests "$work/digests" --slurpfile runs "$work/runs" --arg cluster "$own_marker" \
+    chronos/unchanged.jq
+}
+
 # ==== chronos/launch.sh ===============================================================================================
 # The engine of chronos/launch.sh. The sources of Chronos's behaviours are cited in herdc's tests/fakes/chronos.py.
 # shellcheck disable=SC2016 # a quoted `$` is literal
@@ -270,19 +331,23 @@ launch_main() {
     'marathon-credentials=FILE Read user:password for Marathon from FILE'
 
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
-    engine_health engine_apply engine_wait engine_list engine_has_data engine_remove engine_run
+    engine_health engine_apply engine_wait engine_list engine_has_data engine_remove engine_run engine_survey
   run_launcher "$@"
 }
 
 # A launch selects the ancestors of the selected jobs too. With their old parents, the new ones could form a cycle.
 engine_prepare() {
-  local i parent
+  local i child parent
+  local -A parents=()
   set_given_address "${given[chronos]-${HERD_CHRONOS-}}"
-  [[ $mode == launch ]] || return 0
+  [[ $mode == launch && ${#selected[@]} != 0 ]] || return 0
+  while read -r child parent; do
+    parents[$child]+=" $parent"
+  done < <(cd -- "$directory" && jq -r '"\(.name) \(.parents[]?)"' ./*.json)
   for ((i = ${#workloads[@]} - 1; i >= 0; i--)); do
     select_workload "${workloads[i]}"
-    is_among "${selected[@]}" || continue
-    for parent in $(jq -r '.parents[]?' "$directory/$name.json"); do
+    is_selected || continue
+    for parent in ${parents[$name]-}; do
       select_also "$parent"
     done
   done

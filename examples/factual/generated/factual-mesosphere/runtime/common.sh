@@ -500,6 +500,12 @@ report_member_of() {
   fi
 }
 
+# Returns the members that were added in REPLY, as an object, and starts the next line.
+take_report() {
+  REPLY="{${report_members#,}}"
+  report_members=''
+}
+
 # print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
 print_report() {
   if [[ -n $report_fd ]]; then

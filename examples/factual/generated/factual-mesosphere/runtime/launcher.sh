@@ -34,32 +34,6 @@ def field_change($path; $old; $new): if [$path, $old, $new] | tojson | contains(
 def assignments: to_entries[] | "\(.key)=\(.value | if . == true then "yes" else . // "" | tostring end | @sh)";
 END_OF_RUNTIME_FILE
 
-# ==== launcher/describe.jq ============================================================================================
-add_runtime_file launcher/describe.jq <<'END_OF_RUNTIME_FILE'
-# Constructs the report line of an app or a job; see docs/reference/host-reports.md. The input is $work/changes as a
-# string, and the named arguments are the other members.
-def lines: split("\n") - [""];
-
-# Replaces the names of the labels and annotations in which herdc keeps its own records.
-def without_internal_names:
-  sub("^(labels\\.|Meta\\[)org\\.herdc\\.(?<name>[^]:]+)\\]?:"; "\(.name):")
-  | sub(" [a-z.]+annotations\\.herdc/(?<name>[a-z]+):"; " \(.name):");
-
-$ARGS.named + {
-  changes: (lines | map(ltrimstr("\t") | without_internal_names)),
-  keeps_images: (lines | length > 0 and all(startswith("\t"))),
-  drift: ($drift | lines),
-  notes: ($notes | lines)
-}
-| (.has_data, .claimable) |= (. != "")
-| .needed_volumes |= (. // "" | lines)
-| .hosts |= (. // "" | split(" "))
-| .changed_secrets |= (split(" ") | unique)
-| if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
-  else .action = if $health == "absent" then "add" else "update" end end
-| with_entries(select(.value | IN("", [], false) | not))
-END_OF_RUNTIME_FILE
-
 # ==== launcher/error_message.jq =======================================================================================
 add_runtime_file launcher/error_message.jq <<'END_OF_RUNTIME_FILE'
 # Prints the message of an error response in one line, without a stack trace or an HTML page. The input is the body as
@@ -80,29 +54,22 @@ add_runtime_file launcher/last_line.jq <<'END_OF_RUNTIME_FILE'
   end
 END_OF_RUNTIME_FILE
 
-# ==== launcher/render.jq ==============================================================================================
-add_runtime_file launcher/render.jq <<'END_OF_RUNTIME_FILE'
-# Prints a report line for a person. $mode, $prune and $dry_run are the variables of options.sh, and $destroy is
-# the option that deletes the data.
-def status:
-  if .health == "absent" then .health
-  else "\(.summary // .health), \(if .action == "keep" then "up to date" else "out of date" end)"
-    + (if .health == "starting" then ", deployment in progress" else "" end)
-    + ("; last run \(.last_run | values)" // "")
-    + ("; next run \(.next_run | values)" // "")
-  end;
+# ==== launcher/survey.jq ==============================================================================================
+add_runtime_file launcher/survey.jq <<'END_OF_RUNTIME_FILE'
+# The functions for engine_survey; see survey.sh.
 
-def removal:
-  if .has_data then
-    "keep: no longer declared, but has persistent volumes (--prune \($destroy) deletes it and its data)"
-  elif $prune == "" then "remove: no longer declared (--prune removes it)"
-  elif $dry_run != "" then "remove: no longer declared"
-  else "remove" end;
+# Works like INDEX, which takes quadratic time in jq 1.6.
+def indexed(key): map({(key): .}) | add // {};
 
-def headline: if $mode == "status" then status elif .action == "remove" then removal else .method // .action end;
+# Joins the assignments of an object into one line. A newline can only occur within single quotes.
+def assignment_line: [assignments] | join(" ") | split("\n") | join("'$'\\n''");
 
-"\(.id): \(.error // headline)",
-"    \(.changes[]?, .drift[]?, .notes[]?)"
+# Outputs the line for an object of $work/declared. $state has the variables that engine_fetch and engine_read would
+# set, $health those of engine_health, and $mounts the lines of `engine_mounts live`.
+def finding($state; $health; $mounts):
+  .name + " "
+  + ($state + {surveyed_health: ($health | assignment_line), surveyed_mounts: ($mounts | join("\n"))}
+    | assignment_line);
 END_OF_RUNTIME_FILE
 
 # ==== launcher/engine.sh ==============================================================================================
@@ -136,6 +103,7 @@ END_OF_RUNTIME_FILE
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.
 # engine_data_in_other_namespaces is for elsewhere.sh, if the engine has namespaces.
+# engine_survey is for survey.sh, if the scheduler can list everything that decides whether an app or a job has changed.
 # An engine leaves out the hooks that only its unsupported options or kinds need.
 
 engine_name='' # such as `marathon`
@@ -144,6 +112,7 @@ server=''      # the product that receives the requests, for messages
 client=''      # the program that sends them
 
 declare -gA hooks=() # the engine's functions, by their names without `engine_`
+substitute=''        # a function that receives the calls of all hooks instead
 
 # describe_engine NAME SERVER CLIENT
 describe_engine() {
@@ -167,10 +136,15 @@ provide_hooks() {
   done
 }
 
+# use_substitute FUNCTION|''
+use_substitute() { substitute=$1; }
+
 has_hook() { [[ -n ${hooks[$1]-} ]]; }
 
 # engine HOOK [ARG...]: calls the engine's function engine_HOOK.
-engine() { "${hooks[$1]}" "${@:2}"; }
+engine() { "${substitute:-call_hook}" "$@"; }
+
+call_hook() { "${hooks[$1]}" "${@:2}"; }
 
 # ==== launcher/process.sh =============================================================================================
 # This run of a launcher: its temporary directory, its errors, its exit status and its background processes.
@@ -313,6 +287,8 @@ former_owners=()                                  # from --take-over
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
 
+declare -gA selected_words=() # has the key =WORD for each of `selected`, which may name thousands of apps
+
 # --- For engines ---
 
 add_options() { options+=("$@"); }
@@ -320,7 +296,12 @@ remove_options() { unsupported+=("$@"); }
 set_environment_help() { environment_help=$1; }
 set_default_wait() { default_wait=$1; }
 set_given_address() { given_address=$1; }
-select_also() { selected+=("$@"); }
+
+# select_also WORD
+select_also() {
+  selected+=("$1")
+  selected_words["=$1"]=yes
+}
 
 # --- For the commands ---
 
@@ -417,7 +398,7 @@ parse_options() {
           *) usage_error "unknown option $1" ;;
         esac
         ;;
-      *) selected+=("$1") ;;
+      *) select_also "$1" ;;
     esac
     shift
   done
@@ -483,7 +464,7 @@ is_among() {
   return 1
 }
 
-is_selected() { ((${#selected[@]} == 0)) || is_among "${selected[@]}"; }
+is_selected() { [[ ${#selected[@]} == 0 || -n ${selected_words["=$name"]-}${selected_words["=$id"]-} ]]; }
 
 # start_deadline SECONDS
 start_deadline() {
@@ -528,6 +509,12 @@ add_definitions() {
   done
 }
 
+# define_filter SIGNATURE PATH: makes the program in a file available as a function.
+define_filter() {
+  read_filter "$2"
+  definitions+="def $1: $REPLY;"
+}
+
 add_definitions launcher/common.jq
 
 # query FILE [OPTION]... FILTER: runs jq on $work/FILE.
@@ -549,11 +536,26 @@ edit() {
   mv -- "$work/edited" "$work/$1" || abort_unwritable
 }
 
-# digest_of FILE PROGRAM: prints a digest of the result. Adding 0 makes all versions of jq print a number alike.
-digest_of() {
-  query "$1" -cS "$2"' | walk(if type == "number" then . + 0 else . end)' |
-    if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -c 1-32
+# print_canonical FILE PROGRAM: prints each result on one line. Adding 0 makes all versions of jq print a number alike.
+# That is slow, and before 1.7, which keeps the spelling of a literal, it changes only -0.
+print_canonical() {
+  query "$1" -cS "$2"' | if (1.0 | tojson) == "1" and (tojson | test("-0[,}\\]]") | not) then .
+    else walk(if type == "number" then . + 0 else . end) end'
 }
+
+# print_digests PATH...: prints a digest of each file.
+print_digests() {
+  if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum -a 256 "$@"; fi | cut -c 1-32
+}
+
+# digest_of FILE PROGRAM: prints a digest of the result.
+digest_of() { print_canonical "$@" | print_digests -; }
+
+# digests_of FILE PROGRAM: prints a digest of each result. It can be called once for each temporary directory.
+digests_of() (
+  mkdir -- "$work/results" && cd -- "$work/results" || exit
+  print_canonical "$@" | split -l 1 -a 4 && print_digests ./*
+)
 
 # true_or_false BOOLEAN: prints a Boolean as other programs spell it.
 true_or_false() {
@@ -589,6 +591,8 @@ drift=''   # explains why that is not the declared count
 record=''  # the new launch record, as JSON
 blocker='' # why there is no rollback
 
+count_option='' # the option that `drift` recommends, which takes several processes to word
+
 changed_secrets='' # the names of those of which the scheduler stores another value, separated by spaces
 
 # The health.
@@ -611,12 +615,18 @@ reset_state() {
 reset_health() { crashes='' keeps_crashing='' failures='' hosts='' updated=0 health=absent; }
 
 # load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
-# Exits unless those that are used in arithmetic are numbers.
 load() {
-  local assignments number
+  local assignments
   read_filter "${*: -1}"
   assignments=$(query "${@:1:$#-1}" "$REPLY | assignments") || abort "$failed" "cannot process the state of $id"
-  eval "$assignments"
+  assign_state "$assignments"
+}
+
+# assign_state ASSIGNMENTS: runs the output of jq's `assignments`. Exits unless the variables that are used in
+# arithmetic are numbers.
+assign_state() {
+  local number
+  eval "$1"
   for number in "$live_count" "$updated"; do
     [[ $number =~ ^(0|[1-9][0-9]{0,8})?$ ]] || abort "$failed" "the state of $id has an invalid count: ${number::40}"
   done
@@ -658,9 +668,10 @@ choose_count() {
   fi
   if [[ $count != "$declared_count" ]]; then
     drift="instances: $count live, $declared_count declared; keeping the live count"
-    drift+=" (use $(launch_option --instances=set) to change it)"
+    drift+=" (use ${count_option:=$(launch_option --instances=set)} to change it)"
   fi
 
+  [[ -z $substitute ]] || return 0 # only the engine submits a record
   if [[ $mode == rollback ]]; then
     instances=$recorded_count next_excuses=$recorded_excuses
   fi
@@ -692,36 +703,134 @@ begin_report() {
   fi
 }
 
-# Writes the report line of the current app or job to $work/line.
-describe() {
-  local -a members=(
-    --arg kind "$kind" --arg scheduler "$scheduler" --arg id "$id" --arg method "$method" --arg health "$health"
-    --arg summary "$summary" --arg drift "$drift" --arg notes "$notes" --arg error "$error"
-    --arg last_run "$last_run" --arg next_run "$next_run" --arg changed_secrets "$changed_secrets"
-  )
-  if is_read_only && [[ $kind == app ]]; then
-    members+=(--arg hosts "$hosts")
+# Returns the lines of $work/changes in REPLY, without the names of the labels and annotations in which herdc keeps its
+# own records.
+describe_changes() {
+  local line label='^(labels\.|Meta\[)org\.herdc\.([^]:]+)]?:(.*)' annotation=' [a-z.]+annotations\.herdc/([a-z]+):'
+  REPLY=''
+  while IFS= read -r line; do
+    line=${line#$'\t'}
+    if [[ $line =~ $label ]]; then
+      line=${BASH_REMATCH[2]}:${BASH_REMATCH[3]}
+    fi
+    if [[ $line =~ $annotation ]]; then
+      line=${line/"${BASH_REMATCH[0]}"/ ${BASH_REMATCH[1]}:}
+    fi
+    REPLY+=$line$'\n'
+  done <"$work/changes"
+}
+
+# Succeeds if there are changes, and none of them can start another image.
+keeps_images() {
+  local line result=1
+  while IFS= read -r line; do
+    case $line in
+      $'\t'*) result=0 ;;
+      ?*) return 1 ;;
+    esac
+  done <"$work/changes"
+  return "$result"
+}
+
+# --- The log ---
+
+# Returns the result of --status in REPLY.
+describe_status() {
+  if [[ $health == absent ]]; then
+    REPLY=absent
+  elif [[ $method == keep ]]; then
+    REPLY="${summary:-$health}, up to date"
+  else
+    REPLY="${summary:-$health}, out of date"
   fi
-  members+=(--arg resource "$name" --arg has_data "$has_data" --arg claimable "$claimable")
-  members+=(--arg needed_volumes "$needed_volumes")
-  query changes -cRs "${members[@]}" launcher/describe.jq >"$work/line"
+  if [[ $health == starting ]]; then
+    REPLY+=', deployment in progress'
+  fi
+  REPLY+="${last_run:+; last run $last_run}${next_run:+; next run $next_run}"
+}
+
+# Returns what happens to an undeclared app or job in REPLY.
+describe_removal() {
+  if [[ -n $has_data ]]; then
+    REPLY='keep: no longer declared, but has persistent volumes'
+    REPLY+=" (--prune $(launch_option "--destroy=$id") deletes it and its data)"
+  elif [[ -z $prune ]]; then
+    REPLY='remove: no longer declared (--prune removes it)'
+  else
+    REPLY=remove${dry_run:+: no longer declared}
+  fi
 }
 
 # Prints the pending action, unless the JSON report is the only output.
 announce() {
   if [[ -n $json ]] && is_read_only; then
     return 0
+  elif [[ $mode == status ]]; then
+    describe_status
+  elif [[ $method == remove ]]; then
+    describe_removal
+  else
+    REPLY=$method
   fi
-  describe
-  query line --arg mode "$mode" --arg prune "$prune" --arg dry_run "$dry_run" \
-    --arg destroy "$(launch_option "--destroy=$id")" launcher/render.jq | print_lines ''
+  print_lines '' <<<"$id: ${error:-$REPLY}"
+  describe_changes
+  print_lines '    ' <<<"$REPLY$drift"$'\n'"$notes"
 }
 
-# Adds the current app or job to the JSON report.
+# --- The JSON report ---
+
+# report_items NAME SEPARATOR TEXT: adds the list of the items that are not empty.
+report_items() {
+  local -a items
+  [[ -n $3 ]] || return 0
+  IFS=$2$'\n' read -rd '' -a items <<<"$3" || true # there is no NUL byte
+  report_list "$1" "${items[@]}"
+}
+
+# Adds the current app or job to the JSON report; see docs/reference/host-reports.md.
 report() {
+  local action=update
   [[ -n $json ]] || return 0
-  describe
-  cat "$work/line" >&3
+  report_string kind "$kind"
+  report_string scheduler "$scheduler"
+  report_string id "$id"
+  if [[ $method == @(|keep|add|remove) ]]; then
+    action=$method
+  else
+    report_string method "$method"
+    if [[ $health == absent ]]; then
+      action=add
+    fi
+  fi
+
+  report_string health "$health"
+  report_string summary "$summary"
+  report_items drift $'\n' "$drift"
+  report_items notes $'\n' "$notes"
+  report_string error "$error"
+  report_string last_run "$last_run"
+  report_string next_run "$next_run"
+  report_items changed_secrets $'\n' "${changed_secrets:+$(sort -u <<<"${changed_secrets// /$'\n'}")}"
+  if is_read_only && [[ $kind == app ]]; then
+    report_items hosts ' ' "$hosts"
+  fi
+
+  report_string resource "$name"
+  if [[ -n $has_data ]]; then
+    report_flag has_data
+  fi
+  if [[ -n $claimable ]]; then
+    report_flag claimable
+  fi
+  report_items needed_volumes $'\n' "$needed_volumes"
+  describe_changes
+  report_items changes $'\n' "$REPLY"
+  if keeps_images; then
+    report_flag keeps_images
+  fi
+  report_string action "$action"
+  take_report
+  printf '%s\n' "$REPLY" >&3
 }
 
 # end_report EXIT_STATUS
@@ -879,6 +988,17 @@ destroy_instances() {
 #   transient PATH  The volume at this path may change or go.
 #   left STORAGE    The app has been launched with a `previous` line for this storage, which counts only once.
 
+declare -gA mount_paths=() # the sorted paths of each app in `data_mounts`, one on each line
+
+index_mounts() {
+  local keys key
+  ((${#data_mounts[@]} > 0)) || return 0
+  keys=$(printf '%s\n' "${!data_mounts[@]}" | LC_ALL=C sort) || abort "$could_not_run" "cannot sort the mounts"
+  while IFS= read -r key; do
+    mount_paths[${key%%:*}]+=${key#*:}$'\n'
+  done <<<"$keys"
+}
+
 # find_volume_name PATH: returns in REPLY the name of the volume that the current app declares at a path, or the path.
 find_volume_name() {
   REPLY=${data_mounts["$name:$1"]-}
@@ -892,7 +1012,7 @@ is_declared_as() {
   [[ ${row#* } == "$1 "* ]]
 }
 
-declares_data() { [[ " ${!data_mounts[*]}" == *" $name:"* ]]; }
+declares_data() { [[ -n ${mount_paths[$name]-} ]]; }
 
 # --- The launch record ---
 
@@ -901,27 +1021,32 @@ was_excused() { [[ $'\n'$recorded_excuses$'\n' == *$'\n'"$1"$'\n'* ]]; }
 
 # uses_storage STORAGE: tests whether the current app declares it, or has it now.
 uses_storage() {
-  local key
-  for key in "${!data_mounts[@]}"; do
-    [[ $key != "$name":* || ${data_mounts[$key]#* * } != "$1" ]] || return 0
-  done
-  [[ $'\n'$(engine mounts live) == *$'\n'"$1"$'\t'* ]]
+  local path storage
+  while IFS= read -r path && [[ -n $path ]]; do
+    [[ ${data_mounts["$name:$path"]#* * } != "$1" ]] || return 0
+  done <<<"${mount_paths[$name]-}"
+  engine mounts live >"$work/mounts" || abort "$failed" "cannot process the state of $id"
+  while IFS=$'\t' read -r storage _; do
+    [[ $storage != "$1" ]] || return 0
+  done <"$work/mounts"
+  return 1
 }
 
-# Prints the excuses for the launch record of the desired definition.
-print_excuses() {
-  local key location storage
-  for key in "${!data_mounts[@]}"; do
-    if [[ $key == "$name":* ]] && is_declared_as transient "${key#*:}"; then
-      printf 'transient %s\n' "${key#*:}"
+# Sets `excuses` for the launch record of the desired definition.
+find_excuses() {
+  local path location storage found=''
+  while IFS= read -r path; do
+    if is_declared_as transient "$path"; then
+      found+=$'\n'"transient $path"
     fi
-  done | LC_ALL=C sort
+  done <<<"${mount_paths[$name]-}"
   for location in "${left_locations[@]}"; do
     storage=${location#*:}
     if [[ $location == "$scheduler":* ]] && { was_excused "left $storage" || uses_storage "$storage"; }; then
-      printf 'left %s\n' "$storage"
+      found+=$'\n'"left $storage"
     fi
   done
+  set_excuses "${found:1}"
 }
 
 # --- The ledgers ---
@@ -1115,7 +1240,7 @@ find_health() {
 
 # Adds the reasons for a bad health, and the risks of a good one.
 explain_status() {
-  local unused restart
+  local unused restart first=${hosts%% *} padded=" ${hosts// /  } "
   if [[ $health == @(failed|unhealthy|starting) ]]; then
     if [[ $kind == app ]]; then
       engine explain
@@ -1126,10 +1251,10 @@ explain_status() {
       set_notes "$notes"$'\n'"if the cause of the crashes is gone, \`$restart\` starts new tasks, which have none"
     fi
   fi
-  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then
-    set_summary "$summary, all on ${hosts%% *}"
+  if [[ $hosts == *' '* && -z ${padded//" $first "/} ]]; then
+    set_summary "$summary, all on $first"
   fi
-  unused=$(grep -c ' unused ' "$work/instances") || return 0
+  [[ -s $work/instances ]] && unused=$(grep -c ' unused ' "$work/instances") || return 0
   set_summary "$summary, $unused stopped with data"
 }
 
@@ -1273,6 +1398,15 @@ readonly postponed=4   # the result for an app that is waited for last, and for 
 declare -gA results=() # the exit status of each launch, by name
 may_postpone=yes
 
+# select_workload ROW: makes a row of `workloads` the current app or job.
+select_workload() {
+  set_current "$1"
+  reset_state
+  reset_report
+  use_substitute ''
+  engine select
+}
+
 # set_result STATUS: records how the launch of the current app or job has ended.
 set_result() { results[$name]=$1; }
 
@@ -1282,7 +1416,7 @@ stop_postponing() { may_postpone=''; }
 decide() {
   : >"$work/changes"
   if [[ $kind == app ]]; then
-    set_excuses "$(print_excuses)"
+    find_excuses
   fi
   choose_count
   engine compare
@@ -1316,6 +1450,14 @@ decide() {
   if [[ $method == keep && -s $work/changes ]]; then
     set_method 'update in place'
   fi
+}
+
+# Succeeds if no dependency has failed or is postponed.
+has_launched_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    [[ ${results[$other]-0} == 0 ]] || return 1
+  done
 }
 
 # Exits if a dependency has failed and this launch would change something. Exits with `postponed` for an unchanged app
@@ -1661,6 +1803,128 @@ fetch() {
   mv -- "$work/response" "$work/$file" || abort_unwritable
 }
 
+# ==== launcher/survey.sh ==============================================================================================
+# Handling unchanged apps and jobs without a request or a process for each.
+#
+# A survey examines many of them at once. For those that it finds unchanged, its findings answer in place of the engine,
+# so the same commands reach the verdict and report it. All others are handled one by one. So are all if the survey
+# fails, which is why it reports no errors.
+#
+# engine_survey reads $work/declared, which has the object {name, id, desired} for each app or job. It prints a
+# `finding` of survey.jq for each of which all this is true:
+#
+#   - engine_compare would find no difference other than the count.
+#   - If the method is `keep`, engine_apply and engine_wait would change nothing, not even the launch record.
+#   - An app is healthy, has no crashes, and has only instances that are in use.
+
+smallest_survey=2   # a survey costs about as much as handling one app
+largest_survey=2000 # limits the size of its temporary files
+attempts_left=3     # a survey may fail because of an election
+
+# By SCHEDULER/NAME.
+declare -gA findings=()        # the assignments of each that is unchanged
+declare -gA needs_attention=() # `yes` for the others that have been surveyed
+
+surveyed_health='' surveyed_mounts='' # from the finding of the current app or job
+
+# answer_from_survey HOOK [ARG...]
+answer_from_survey() {
+  case $1 in
+    fetch) assign_state "${findings["$scheduler/$name"]}" ;;
+    compare) if [[ $count == "$live_count" ]]; then set_method keep; else set_method replace; fi ;;
+    health) assign_state "$surveyed_health" ;;
+    mounts) printf '%s\n' "$surveyed_mounts" ;;
+    wait) if [[ $kind == app ]]; then await_healthy true; fi ;;
+    read | instances | apply) ;;
+    *) abort "$failed" "the survey has no answer to \`$1\` for $id" ;;
+  esac
+}
+
+has_finding() { [[ -n ${findings["$scheduler/$name"]-} ]]; }
+
+# A change can take long, and can make other apps fail. The apps that follow it must be examined again.
+forget_findings() { findings=(); }
+
+needs_survey() {
+  has_hook survey && [[ $mode == @(launch|status) && -z ${needs_attention["$scheduler/$name"]-} ]] &&
+    ((attempts_left > 0)) && ! has_finding
+}
+
+# --- Taking a survey ---
+
+# Prints the current app or job as an object of $work/declared.
+print_declared() {
+  local definition=''
+  IFS= read -rd '' definition <"$directory/$name.json" || true # there is no NUL byte
+  printf '{"name": "%s", "id": "%s", "desired": %s}\n' "$name" "$id" "$definition"
+}
+
+# Adds the lines NAME ASSIGNMENTS of $work/findings to `findings`.
+read_findings() {
+  local surveyed assignments
+  while read -r surveyed assignments; do
+    findings["$scheduler/$surveyed"]=$assignments
+  done <"$work/findings"
+}
+
+# print_findings ROW...: prints such a line for each that is unchanged. This must run in a subshell.
+print_findings() {
+  local row
+  use_work_subdirectory survey
+  add_definitions launcher/survey.jq
+  for row in "$@"; do
+    select_workload "$row"
+    print_declared
+  done >"$work/declared"
+
+  engine survey >"$work/findings"
+  read_findings
+
+  # The launcher may have a reason of its own for a change, such as the owner or an option.
+  for row in "$@"; do
+    select_workload "$row"
+    has_finding || continue
+    use_substitute answer_from_survey
+    engine fetch
+    decide
+    if is_ours && [[ $method == keep ]]; then
+      printf '%s %s\n' "$name" "${findings["$scheduler/$name"]}"
+    fi
+  done
+}
+
+# take_survey ROW...: surveys those of the current scheduler, which must be connected. A launch stops at one that is
+# known to need attention, because it would forget the later findings there.
+take_survey() {
+  local row surveyed its_scheduler code=0
+  local -a rows=()
+  for row in "$@"; do
+    read -r surveyed its_scheduler _ <<<"$row"
+    [[ -z ${needs_attention["$its_scheduler/$surveyed"]-} ]] || is_read_only || break
+    if [[ $its_scheduler == "$scheduler" ]]; then
+      rows+=("$row")
+    fi
+  done
+  ((${#rows[@]} >= smallest_survey)) || return 0
+
+  print_findings "${rows[@]}" >"$work/findings" 2>/dev/null & # as a condition, it would ignore failures
+  add_stream "$!"
+  wait "$!" || code=$?
+  forget_streams
+  rm -rf -- "$work/survey"
+  if ((code != 0)); then
+    attempts_left=$((attempts_left - 1))
+    return 0
+  fi
+
+  read_findings
+  for row in "${rows[@]%% *}"; do
+    if [[ -z ${findings["$scheduler/$row"]-} ]]; then
+      needs_attention["$scheduler/$row"]=yes
+    fi
+  done
+}
+
 # ==== launcher/main.sh ================================================================================================
 # The steps of every ENGINE/launch.sh. engine.sh lists the functions that an engine supplies.
 
@@ -1668,14 +1932,6 @@ connected=''               # the scheduler that requests go to
 declare -gA is_declared=() # by SCHEDULER/NAME
 postponed_rows=()
 has_failed=''
-
-# select_workload ROW: makes a row of `workloads` the current app or job.
-select_workload() {
-  set_current "$1"
-  reset_state
-  reset_report
-  engine select
-}
 
 # Prepares the requests to the current scheduler.
 connect() {
@@ -1726,43 +1982,72 @@ launch_isolated() {
   esac
 }
 
+# handle_unchanged ROW: handles the current app or job with the findings of a survey.
+handle_unchanged() {
+  use_substitute answer_from_survey
+  if is_read_only || has_launched_dependencies; then
+    handle_connected
+    set_result 0
+  else
+    launch_isolated "$1"
+  fi
+  use_substitute ''
+}
+
 # handle_declared ROW: ROW must be the current app or job.
 handle_declared() {
-  : >"$work/changes"
-  if [[ $mode == launch ]] && ! require_pins "$name"; then
-    set_method keep
-    set_notes "skipped: herd.lock does not pin ${missing_pins[$name]}"
-    raise "$failed"
-    report
+  if has_finding; then
+    handle_unchanged "$1"
   elif [[ $mode == launch && -z $dry_run ]]; then
     connect
     engine ping || true # the subshell could not remember which address works
     launch_isolated "$1"
+    if [[ ${results[$name]} != "$postponed" ]]; then
+      forget_findings
+    fi
   else
     connect
     handle_connected
   fi
 }
 
+# handle_rows ROW...
+handle_rows() {
+  local i
+  local -a rows=("$@")
+  for i in "${!rows[@]}"; do
+    select_workload "${rows[i]}"
+    : >"$work/changes"
+    if [[ $mode == launch ]] && ! require_pins "$name"; then
+      set_method keep
+      set_notes "skipped: herd.lock does not pin ${missing_pins[$name]}"
+      raise "$failed"
+      report
+      continue
+    fi
+    if needs_survey; then
+      connect
+      take_survey "${rows[@]:i:largest_survey}"
+      start_deadline "$wait_seconds"
+    fi
+    handle_declared "${rows[i]}"
+  done
+}
+
 handle_all_declared() {
   local row
-  for row in "${workloads[@]}"; do
-    set_current "$row"
-    is_declared["$scheduler/$name"]=yes
-  done
-
+  local -a rows=()
   for row in "${workloads[@]}"; do
     select_workload "$row"
+    is_declared["$scheduler/$name"]=yes
     if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
-      handle_declared "$row"
+      rows+=("$row")
     fi
   done
 
+  handle_rows "${rows[@]}"
   stop_postponing
-  for row in "${postponed_rows[@]}"; do
-    select_workload "$row"
-    handle_declared "$row"
-  done
+  handle_rows "${postponed_rows[@]}"
 }
 
 # --- Undeclared apps and jobs, and agents ---
@@ -1840,6 +2125,7 @@ handle_agent() {
 check_names() {
   local row word only=${given[scheduler]-}
   local -A known=()
+  ((${#selected[@]} + ${#restarted[@]} > 0)) || return 0
   for row in "${workloads[@]}"; do
     select_workload "$row"
     if [[ ${only:-$scheduler} == "$scheduler" ]]; then
@@ -1874,6 +2160,7 @@ start_up() {
   done
   make_work_directory
   begin_report
+  index_mounts
   trap shut_down EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP

@@ -80,7 +80,13 @@ add_runtime_file marathon/normal.jq <<'END_OF_RUNTIME_FILE'
 # normalize both sides, to describe a change and to examine an app that was edited or has no record.
 
 def is_empty: . == null or . == [] or . == {};
-def without_empty: walk(if type == "object" then with_entries(select(.value | is_empty | not)) else . end);
+
+# With `walk` and `with_entries`, this would take more than twice as long.
+def without_empty:
+  if type == "object" then
+    [keys_unsorted[] as $key | {($key): (.[$key] | without_empty | select(is_empty | not))}] | add // {}
+  elif type == "array" then map(without_empty)
+  else . end;
 
 # Converts legacy fields to networks and portMappings (Marathon 1.5), portDefinitions (1.1) and fetch (0.15).
 def current_fields:
@@ -199,6 +205,15 @@ add_runtime_file marathon/records.jq <<'END_OF_RUNTIME_FILE'
 
 def record_app($id):
   {$id, cmd: "true", instances: 0, cpus: 0.1, mem: 32, portDefinitions: [], labels: {"org.herdc.record": tojson}};
+def stored_record: .labels["org.herdc.record"] | parse_record;
+
+# Select the fields of a definition that its digest covers, and those of a live app that its fingerprint covers.
+def digested: del(.instances);
+def fingerprinted: normal | del(.instances);
+
+# Derives the live state of launcher/state.sh from an app, or from null.
+def live_variables($cluster): {exists: (. != null), live_version: .version, live_count: .instances,
+  marker: (if . then .labels["org.herdc.cluster"] else $cluster end)};
 
 # Returns the digest of the source from which Marathon's copy with this fingerprint came, or null.
 def digest_for($fingerprint): [., .healthy[]? | select(.fingerprint == $fingerprint)][0].digest;
@@ -311,6 +326,30 @@ def failed_tasks:
   | [(.tasks[] | select(is_current($app) and (state != "TASK_RUNNING" or (passes($app) | not))).id),
      last_failure.taskId]
   | unique_by(instance)[];
+END_OF_RUNTIME_FILE
+
+# ==== marathon/unchanged.jq ===========================================================================================
+add_runtime_file marathon/unchanged.jq <<'END_OF_RUNTIME_FILE'
+# Prints the findings of a survey. The input is an array of {name, desired, app, record}, and $digests has two lines for
+# each: the digest of the definition and the fingerprint of the app.
+
+# A launch notes each healthy version in the record, including one that only scales the app.
+def is_record_complete($fingerprint):
+  .app.version as $version | .record == (.record | with_healthy($fingerprint; $version));
+
+($digests | split("\n")) as $lines
+| range(length) as $i | .[$i]
+| $lines[2 * $i:2 * $i + 2] as [$digest, $fingerprint]
+| select(.record | .digest == $digest and .fingerprint == $fingerprint)
+| select($mode == "status" or $dry_run != "" or is_record_complete($fingerprint))
+| health as $health
+| select($health | .health == "healthy" and .crashes == "" and (.keeps_crashing | not))
+| select(all(instances; split(" ")[2] == "used"))
+| finding(
+    (.app | live_variables($cluster)) + (.record | record_variables)
+      + {$digest, declared_count: (.desired.instances | tostring)};
+    $health;
+    [mounts(.name)])
 END_OF_RUNTIME_FILE
 
 # ==== marathon/agents.sh ==============================================================================================
@@ -431,10 +470,9 @@ fingerprint='' # the digest of Marathon's copy of the definition, without `insta
 
 fetch_live() {
   fetch live "/v2/apps$id" '.app.id | type == "string"'
-  load live --arg cluster "$own_marker" '.app | {exists: (. != null), live_version: .version, live_count: .instances,
-    marker: (if . then .labels["org.herdc.cluster"] else $cluster end)}'
+  load live --arg cluster "$own_marker" '.app | live_variables($cluster)'
   if [[ -n $exists ]]; then
-    fingerprint=$(digest_of live '.app | normal | del(.instances)')
+    fingerprint=$(digest_of live '.app | fingerprinted')
   fi
 }
 
@@ -444,7 +482,7 @@ engine_fetch() {
   echo '{}' >"$work/record"
   [[ -n $exists ]] || return 0
   fetch record "/v2/apps$records$id" '.app.id | type == "string"'
-  edit record '.app.labels["org.herdc.record"] | parse_record'
+  edit record '.app | stored_record'
   load record --arg live "$fingerprint" '.digest = (digest_for($live) // .digest) | record_variables'
 }
 
@@ -464,7 +502,7 @@ engine_read() {
   local new_digest new_count
   cp -- "$directory/$name.json" "$work/desired" || abort "$could_not_run" "cannot read $directory/$name.json"
   new_count=$(query desired .instances)
-  new_digest=$(digest_of desired 'del(.instances)')
+  new_digest=$(digest_of desired digested)
   set_declared "$new_digest" "$new_count"
 }
 
@@ -744,6 +782,28 @@ engine_restore() {
   engine_wait
 }
 
+# ==== marathon/survey.sh ==============================================================================================
+# Finding the unchanged apps with one request; see launcher/survey.sh.
+# shellcheck disable=SC2016 # the variables in single quotes are those of jq
+
+# `apps.failures` embeds what /v2/apps/ID does: the tasks, the deployments and the last failure. It is deprecated, but
+# Marathon 0.8 knows nothing else that does. Source: mesosphere/marathon 4dd9529 and 9ee9f3c, api/v2/AppsResource.scala.
+engine_survey() {
+  find_leader
+  request GET '/v2/apps?embed=apps.failures'
+  query response -c --slurpfile declared "$work/declared" --arg records "$records" '(.apps | indexed(.id)) as $apps
+    | $declared[] | . + {app: $apps[.id], record: ($apps[$records + .id] | stored_record)}
+    | select(.app and .record.fingerprint)' >"$work/recorded"
+  [[ -s $work/recorded ]] || return 0
+
+  digests_of recorded '(.desired | digested), (.app | fingerprinted)' >"$work/digests"
+  define_filter health marathon/health.jq
+  define_filter instances marathon/instances.jq
+  define_filter 'mounts($name)' marathon/mounts.jq
+  query recorded --slurp --rawfile digests "$work/digests" --arg cluster "$own_marker" \
+    --arg mode "$mode" --arg dry_run "$dry_run" marathon/unchanged.jq
+}
+
 # ==== marathon/launch.sh ==============================================================================================
 # The engine of marathon/launch.sh.
 # shellcheck disable=SC2016 # a quoted `$` is literal
@@ -762,7 +822,7 @@ launch_main() {
   provide_hooks engine_prepare engine_connect engine_ping engine_select engine_fetch engine_read engine_compare \
     engine_health engine_instances engine_destroy engine_apply engine_wait engine_explain engine_abandon \
     engine_was_healthy engine_list engine_has_data engine_remove engine_previous engine_restore engine_drain \
-    engine_undrain engine_mounts engine_silent_hosts
+    engine_undrain engine_mounts engine_silent_hosts engine_survey
   run_launcher "$@"
 }
 

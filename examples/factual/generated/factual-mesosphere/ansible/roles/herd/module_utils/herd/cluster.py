@@ -63,7 +63,8 @@ class Cluster:
         self.manifest = {path: entry for files in owners.values() for path, entry in files.items()}
         self.facts = json.loads(self.read("ansible/cluster.json"))
         self.name = self.facts["name"]
-        lines = (line for path in self.paths_below(["ledger"]) for line in self.read(path).decode().split("\n"))
+        lines = [line for path in self.paths_below(["ledger"]) for line in self.read(path).decode().split("\n")]
+        lines += [entry["ledger"] for entry in self.manifest.values() if "ledger" in entry]  # stateless apps
         self.ledger = Ledger(Entry.parse(line) for line in lines if line and not line.startswith("#"))
 
         parts = [json.loads(self.read(path)) for path in self.paths_below(["ansible/cluster.d"])]

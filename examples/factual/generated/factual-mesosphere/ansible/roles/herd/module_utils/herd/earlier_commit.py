@@ -28,10 +28,20 @@ class Commit:
         return read_git(self.tree, "cat-file", "blob", f"{self.name}:./{path}")
 
     @functools.cached_property
+    def owners(self) -> dict[str, dict[str, dict[str, str]]]:
+        """The entries of the manifest by owner and path, or none if it cannot be read."""
+        try:
+            owners = json.loads(self.read("herd.manifest.json"))["files"]
+            return {owner: {path: dict(entry) for path, entry in files.items()} for owner, files in owners.items()}
+        except (ValueError, LookupError, AttributeError, TypeError):
+            return {}
+
+    @functools.cached_property
     def ledger(self) -> Ledger:
         text = read_git(self.tree, "grep", "-h", "--no-color", "--no-line-number", "--no-column", "^[^#]", self.name,
                         "--", "ledger")
-        return Ledger(Entry.parse(line) for line in text.split("\n") if line)
+        stateless_apps = [entry.get("ledger") for files in self.owners.values() for entry in files.values()]
+        return Ledger(Entry.parse(line) for line in [*text.split("\n"), *stateless_apps] if line)
 
     def holds(self, workload: str, host: str, resource: str) -> bool:
         """`resource` is "port 80/tcp" or "volume NAME". Without one, it is enough that the workload is on the host."""
@@ -44,11 +54,8 @@ class Commit:
 
     def files_of(self, workload: str) -> object:
         """Returns a value that changes with the generated files of a service or an app."""
-        try:
-            owners = json.loads(self.read("herd.manifest.json"))["files"]
-            return owners.get(f"service {workload}"), owners.get(f"app {workload}")
-        except (ValueError, LookupError, AttributeError):
-            return None
+        return {path: (entry.get("sha256"), entry.get("mode")) for kind in ("service", "app")
+                for path, entry in self.owners.get(f"{kind} {workload}", {}).items()}
 
 
 # Tests whether the second commit, which lies between the two others, has exactly one half of a change.
