@@ -38,7 +38,7 @@ definition() {
     --env=REPOSITORY=git@git.example.com:ops/cluster.git
     --env=SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/git,target=/etc/hosts'
-    registry.example.com:5000/nginx-git:0960e672d5e7b6bfe8c41e170cf351c6
+    registry.example.com:5000/nginx-git:5a75de6fa6d41a78f0bd2940abb9be2f
   )
   host_names=(
     ops100:10.0.0.100

@@ -218,7 +218,8 @@ update_forever() {
     if update; then
       : >"$run/problem"
     elif git rev-parse --quiet --verify refs/fetched >/dev/null; then # the branch may not exist before the first push
-      echo "$reported" >"$run/problem"
+      # `status` would take an empty file for a success.
+      echo "$reported" >"$run/problem.new" && mv "$run/problem.new" "$run/problem"
     fi || true # a full disk must not stop nginx
     sleep "$interval"
   done
