@@ -37,9 +37,7 @@ model::List inherited_list(const std::vector<ImageView>& images, Accessor field)
 }
 
 void replace_field(Declaration& declaration, std::string_view name, model::Value value) {
-  const auto id = *schema::find_field(declaration.kind, name);
-  std::erase_if(declaration.fields, [&](const auto& entry) { return entry.field == id; });
-  declaration.fields.push_back({id, std::move(value)});
+  declaration.fields.set({*schema::find_field(declaration.kind, name), std::move(value)});
 }
 
 }  // namespace

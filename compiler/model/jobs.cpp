@@ -30,9 +30,10 @@ std::string_view to_text(JobMode mode) {
 
 Declaration as_service(Declaration job) {
   job.kind = schema::BlockType::service;
-  convert_to_service_fields(job.fields);
+  std::vector fields(job.fields.begin(), job.fields.end());
+  convert_to_service_fields(fields);
+  job.fields = Fields(std::move(fields));
   convert_to_service_fields(job.host_readings);
-  std::ranges::sort(job.fields, {}, &FieldValue::field);
   return job;
 }
 

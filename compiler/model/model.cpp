@@ -26,15 +26,13 @@ std::string_view to_text(EdgeKind kind) {
 }
 
 const Value* Declaration::find(schema::FieldId field) const {
-  for (const auto& entry : fields) {
-    if (entry.field == field) return &entry.value;
-  }
-  return nullptr;
+  const auto* entry = fields.find(field);
+  return entry == nullptr ? nullptr : &entry->value;
 }
 
 bool Declaration::is_set(schema::FieldId field) const {
-  return std::any_of(fields.begin(), fields.end(),
-                     [&](const auto& f) { return f.field == field && !f.is_default; });
+  const auto* entry = fields.find(field);
+  return entry != nullptr && !entry->is_default;
 }
 
 DeclId Model::id_of(const Declaration& declaration) const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/model/fields.h"
 #include "compiler/model/table_cache.h"
 #include "compiler/model/value.h"
 #include "compiler/support/base/file_system.h"
@@ -37,13 +38,6 @@ struct Host {
   bool is_retired = false;
 };
 
-/// One field of a declaration.
-struct FieldValue {
-  schema::FieldId field;
-  Value value;
-  bool is_default = false;  ///< The value is the default from blocks.def.
-};
-
 /// A fully evaluated declaration. Every field has the type given in the schema, and absent fields have no
 /// entry. Use views.h to read the fields.
 struct Declaration {
@@ -59,7 +53,7 @@ struct Declaration {
   bool is_inline = false;       ///< A `base` for a string such as "postgres:16". Its name is the reference.
   bool in_use = true;           ///< False for unreferenced library declarations and those of other clusters.
   bool valid = true;            ///< False after an error in it; any field may then be missing.
-  std::vector<FieldValue> fields;  ///< In schema order.
+  Fields fields;
   std::map<std::string, Value> outputs;
   /// A field or map entry whose expression reads `host`.
   struct HostReading {

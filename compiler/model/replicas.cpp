@@ -32,10 +32,8 @@ void add_replica(Model& model, DeclId original, std::int64_t number, const std::
   auto replica = *service;
   replica.name = replica_name(replica.name, number);
   replica.path = replica_name(replica.path, number);
-  for (auto& field : replica.fields) {
-    if (field.field == schema::field::service::ports) {
-      field.value = ports_of_replica(service.ports(), id, number - 1);
-    }
+  if (replica.find(schema::field::service::ports) != nullptr) {
+    replica.fields.at(schema::field::service::ports) = ports_of_replica(service.ports(), id, number - 1);
   }
   model.declarations.push(std::move(replica));
   model.replicas[id] = original;

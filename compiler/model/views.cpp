@@ -41,12 +41,10 @@ View DeclarationView::member(schema::FieldId field) const {
   view.field_ = field;
   if (declaration_ == nullptr) return view;
   view.span_ = declaration_->span;
-  for (const auto& entry : declaration_->fields) {
-    if (entry.field != field) continue;
-    view.is_default_ = entry.is_default;
-    return view.child(&entry.value);
-  }
-  return view;
+  const auto* entry = declaration_->fields.find(field);
+  if (entry == nullptr) return view;
+  view.is_default_ = entry->is_default;
+  return view.child(&entry->value);
 }
 
 View DeclarationView::member(schema::FieldId of_service, schema::FieldId of_app) const {

@@ -81,20 +81,20 @@ void mount_sockets_read_only(Model& model) {
     value.key = key;
   };
   for (const auto id : valid_of_kind(model, schema::BlockType::service)) {
-    for (auto& entry : model.declarations[id].fields) {
-      if (entry.field != schema::field::service::mounts) continue;
-      auto mounts = *entry.value.get<Map>();
-      for (auto& [target, mount] : mounts) {
-        const auto& volume = model[*MountView(&mount).volume()];
-        if (volume_type(volume) != "socket") continue;
-        auto record = *mount.get<Record>();
-        for (auto& [field, value] : record.fields) {
-          if (field == schema::field::mount::read_only) value = Value{true, volume.span};
-        }
-        replace(mount, std::move(record));
+    auto& fields = model.declarations[id].fields;
+    if (fields.find(schema::field::service::mounts) == nullptr) continue;
+    auto& written = fields.at(schema::field::service::mounts);
+    auto mounts = *written.get<Map>();
+    for (auto& [target, mount] : mounts) {
+      const auto& volume = model[*MountView(&mount).volume()];
+      if (volume_type(volume) != "socket") continue;
+      auto record = *mount.get<Record>();
+      for (auto& [field, value] : record.fields) {
+        if (field == schema::field::mount::read_only) value = Value{true, volume.span};
       }
-      replace(entry.value, std::move(mounts));
+      replace(mount, std::move(record));
     }
+    replace(written, std::move(mounts));
   }
 }
 

@@ -88,21 +88,14 @@ struct Farm {
     declaration.kind = kind;
     declaration.name = declaration.path = name;
     declaration.span = span;
-    for (auto& [id, value] : fields) declaration.fields.push_back({id, std::move(value)});
+    for (auto& [id, value] : fields) declaration.fields.set({id, std::move(value)});
     const auto id = model.declarations.push(std::move(declaration));
     if (kind == schema::BlockType::image) graph.build_order.push_back(id);
     if (kind == schema::BlockType::service) graph.start_order.push_back(id);
     return id;
   }
   void set(DeclId id, schema::FieldId field, Value value) {
-    auto& fields = model.declarations[id].fields;
-    for (auto& entry : fields) {
-      if (entry.field == field) {
-        entry.value = std::move(value);
-        return;
-      }
-    }
-    fields.push_back({field, std::move(value)});
+    model.declarations[id].fields.set({field, std::move(value)});
   }
 
   DeclId image(const std::string& name, std::vector<std::pair<schema::FieldId, Value>> fields) {

@@ -26,7 +26,7 @@ Declaration declaration_of(BlockType kind, std::vector<FieldValue> fields) {
   Declaration declaration;
   declaration.kind = kind;
   declaration.span = at(1);
-  declaration.fields = std::move(fields);
+  declaration.fields = Fields(std::move(fields));
   return declaration;
 }
 

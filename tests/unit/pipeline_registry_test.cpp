@@ -15,7 +15,7 @@ model::Model model_with(BlockType kind, std::initializer_list<schema::FieldId> f
   declaration.kind = kind;
   declaration.name = "shop";
   for (std::uint32_t offset = 0; const auto id : fields) {
-    declaration.fields.push_back({id, model::Value(true, Span{FileId{0}, offset, offset + 1})});
+    declaration.fields.set({id, model::Value(true, Span{FileId{0}, offset, offset + 1})});
     ++offset;
   }
   model::Model model;

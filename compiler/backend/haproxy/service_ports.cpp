@@ -142,10 +142,8 @@ void add_service_port_routes(Model& model, model::DeclId id, ProvenanceGraph* pr
       model.edges.push_back({id, port->owner, model::EdgeKind::routes, span});
     }
   }
-  auto& fields = model.declarations[id].fields;
-  std::erase_if(fields, [](const auto& entry) { return entry.field == field::proxy::route; });
-  fields.push_back({field::proxy::route, model::make_shared_value(std::move(routes), routes_span), false});
-  std::ranges::sort(fields, {}, &model::FieldValue::field);
+  model.declarations[id].fields.set(
+      {field::proxy::route, model::make_shared_value(std::move(routes), routes_span)});
 }
 
 bool is_service_port(const Model& model, model::ServicePortsView selection, std::int64_t number) {

@@ -37,7 +37,7 @@ Span derive_span(ProvenanceGraph* provenance, Span span, std::initializer_list<S
 
 /// Creates a service for `proxy` whose name and path end with `suffix`.
 Declaration generated_service(const Declaration& proxy, std::string_view suffix, Span span,
-                              std::vector<model::FieldValue> fields) {
+                              model::Fields fields) {
   Declaration result;
   result.kind = BlockType::service;
   result.name = proxy.name + std::string(suffix);
@@ -46,7 +46,6 @@ Declaration generated_service(const Declaration& proxy, std::string_view suffix,
   result.owner = proxy.owner;
   result.valid = proxy.valid;
   result.fields = std::move(fields);
-  std::ranges::sort(result.fields, {}, &model::FieldValue::field);
   return result;
 }
 
@@ -171,7 +170,7 @@ Declaration state_volume(const Declaration& proxy) {
   volume.name = proxy.name + "-servers";
   volume.path = proxy.path + ".servers";
   volume.span = proxy.span;
-  volume.fields.push_back(
+  volume.fields.set(
       {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + proxy.name, proxy.span}, true});
   return volume;
 }
@@ -186,7 +185,7 @@ Value state_mounts(DeclId volume, Span span, bool is_read_only = false) {
 Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId volume,
                           const Polling& polling, ProvenanceGraph* provenance) {
   const auto span = proxy->span;
-  std::vector<model::FieldValue> fields{
+  model::Fields fields{
       {service::restart, Value{std::string("always"), span}, true},
       {service::pids, Value{std::int64_t{4096}, span}, true},
       {service::stop_timeout, Value{model::Duration{60'000}, span},
@@ -196,7 +195,7 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
       {service::secrets, proxy_secrets(model, proxy, polling), true},
   };
   const auto copy = [&](schema::FieldId field, const auto& value) {
-    if (value.exists()) fields.push_back({field, *value.raw(), !value.is_set()});
+    if (value.exists()) fields.set({field, *value.raw(), !value.is_set()});
   };
   copy(service::image, proxy.image());
   copy(service::on, proxy.on());

@@ -56,7 +56,6 @@ model::Declaration publisher(const model::Model& model, const model::Declaration
                     {field::pids, Value{std::int64_t{64}, span}, true},
                     {field::restart, Value{std::string("always"), span}, true},
                     {field::stop_timeout, Value{model::Duration{10'000}, span}, true}};
-  std::ranges::sort(service.fields, {}, &model::FieldValue::field);
   return service;
 }
 

@@ -164,6 +164,7 @@ class DeclarationBuilder {
     set_identity();
     const auto mark = ev_.sink().mark();
     const auto assigned = assigned_fields(ev_, id_);
+    result_.fields.reserve(assigned.size());
     for (const auto field : schema::info(result_.kind).fields) {
       if (schema::info(field).is(schema::required) || std::ranges::binary_search(assigned, field)) {
         result_.valid &= add_field(schema::info(field));
@@ -217,7 +218,7 @@ class DeclarationBuilder {
         value->span = argument;
       }
     }
-    result_.fields.push_back({field.id, std::move(*value), has_default_value(ev_, id_, field.id)});
+    result_.fields.set({field.id, std::move(*value), has_default_value(ev_, id_, field.id)});
     return true;
   }
 
@@ -276,11 +277,9 @@ class DeclarationBuilder {
   /// Derives what remains of a field, even its default, from each `remove` that affected it.
   void derive_from_removals() {
     for (const auto& removed : removed_fields(instance_)) {
-      for (auto& field : result_.fields) {
-        if (field.field == removed.field) {
-          field.value.span = ev_.provenance().derive(field.value.span, {removed.span});
-        }
-      }
+      if (result_.find(removed.field) == nullptr) continue;
+      auto& span = result_.fields.at(removed.field).span;
+      span = ev_.provenance().derive(span, {removed.span});
     }
   }
 

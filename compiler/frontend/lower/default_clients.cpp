@@ -27,10 +27,6 @@ void set_record_field(Value& value, schema::FieldId field, Value field_value) {
   value.data = std::make_shared<const model::Record>(std::move(record));
 }
 
-Value& value_of_field(Declaration& declaration, schema::FieldId field) {
-  return std::ranges::find(declaration.fields, field, &model::FieldValue::field)->value;
-}
-
 bool is_on_loopback(model::PortView port) {
   const auto is_loopback = [](auto address) { return address && address->starts_with("127."); };
   return port.address() && std::ranges::all_of(port.address().variants(), is_loopback);
@@ -71,7 +67,7 @@ class DefaultClients {
         set_record_field(value, schema::field::port::allow_from, only_cluster(port.span(), true));
       }
     }
-    value_of_field(model_.declarations[id], schema::field::service::ports).data =
+    model_.declarations[id].fields.at(schema::field::service::ports).data =
         std::make_shared<const model::Map>(std::move(ports));
   }
 
@@ -82,7 +78,7 @@ class DefaultClients {
       return report(id, selection.span(), fmt::format("the service ports of `{}`", model_[id].path),
                     "allow_from", keep_service_ports_open(ev_, id, selection.span()));
     }
-    set_record_field(value_of_field(model_.declarations[id], schema::field::proxy::service_ports),
+    set_record_field(model_.declarations[id].fields.at(schema::field::proxy::service_ports),
                      schema::field::service_ports::allow_from, only_cluster(selection.span(), true));
   }
 
@@ -93,9 +89,7 @@ class DefaultClients {
       return report(id, pool.span, fmt::format("the tasks on `{}`", pool.path), "tasks_allow_from",
                     keep_tasks_open(ev_, id));
     }
-    constexpr auto field = schema::field::slaves::tasks_allow_from;
-    pool.fields.insert(std::ranges::upper_bound(pool.fields, field, {}, &model::FieldValue::field),
-                       {field, only_cluster(pool.span, true), true});
+    pool.fields.set({schema::field::slaves::tasks_allow_from, only_cluster(pool.span, true), true});
   }
 
   void report(DeclId id, Span span, const std::string& subject, std::string_view field,

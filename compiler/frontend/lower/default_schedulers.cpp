@@ -76,7 +76,7 @@ bool validate_schedulers(Evaluator& ev, const model::Model& model, model::AppVie
 /// Makes `on` depend on the `provides` of its schedulers, because that selects the engine.
 void add_engine_origins(Evaluator& ev, const model::Model& model, model::Declaration& declaration,
                         schema::FieldId field) {
-  auto& span = std::ranges::find(declaration.fields, field, &model::FieldValue::field)->value.span;
+  auto& span = declaration.fields.at(field).span;
   for (const auto id : model::schedulers_of(declaration)) {
     span = ev.provenance().derive(span, {model::as<model::Workload>(model[id]).provides().span()});
   }
@@ -111,9 +111,7 @@ void select_schedulers(Evaluator& ev, model::Model& model) {
         ev.provenance().derive(scheduler.span, {model::as<model::Workload>(scheduler).provides().span()});
     Value value{candidates.front(), span};
     if (is_app) value = model::make_shared_value(model::List{value}, span);
-    auto& fields = declaration.fields;
-    fields.insert(std::ranges::upper_bound(fields, field, {}, &model::FieldValue::field),
-                  {field, std::move(value), true});
+    declaration.fields.set({field, std::move(value), true});
   }
 }
 

@@ -18,7 +18,8 @@ class InlineBases {
 
   void run() && {
     for (DeclId user{0}; user.index < model_.declarations.size(); ++user.index) {
-      for (auto& field : model_.declarations[user].fields) replace(field.value, field.field, user);
+      auto& fields = model_.declarations[user].fields;
+      for (const auto& entry : fields) replace(fields.at(entry.field), entry.field, user);
     }
     if (bases_.empty()) return;
     for (auto& base : bases_) model_.declarations.push(std::move(base));
@@ -72,8 +73,8 @@ class InlineBases {
     base.span = span;
     base.is_inline = true;
     base.in_use = false;
-    base.fields.push_back({schema::field::base::repository, Value{name.repository, span}});
-    if (!name.tag.empty()) base.fields.push_back({schema::field::base::tag, Value{name.tag, span}});
+    base.fields.set({schema::field::base::repository, Value{name.repository, span}});
+    if (!name.tag.empty()) base.fields.set({schema::field::base::tag, Value{name.tag, span}});
     return base;
   }
 

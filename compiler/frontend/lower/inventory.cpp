@@ -14,12 +14,6 @@ namespace {
 using model::make_shared_value;
 using model::Model;
 
-void set_field(model::Declaration& group, schema::FieldId field, Value value) {
-  std::erase_if(group.fields, [&](const auto& entry) { return entry.field == field; });
-  group.fields.insert(std::ranges::upper_bound(group.fields, field, {}, &model::FieldValue::field),
-                      {field, std::move(value)});
-}
-
 /// Copies `value`, which may be null, to `member` of a host that has no value of its own.
 void fill(Evaluator& ev, model::Host& host, std::string model::Host::* member, const Value* value) {
   if (!(host.*member).empty()) return;
@@ -48,7 +42,7 @@ void override_field(Model& model, DeclId id, const std::vector<HostId>& hosts, s
     if (!value.span.known()) value.span = model.hosts[host].span;
     table.values.emplace_back(host, std::move(value));
   }
-  set_field(group, field, make_shared_value(std::move(table), span));
+  group.fields.set({field, make_shared_value(std::move(table), span)});
 }
 
 /// Returns `flag`, which is absent, a map or a string in Mesos syntax, with the entries of `added` that it
@@ -105,7 +99,7 @@ void add_attribute_flag(Evaluator& ev, Model& model, DeclId id, const std::vecto
   }
   auto value = make_shared_value(std::move(table), span);
   if (!flags.varies()) value = with_attributes(flags.uniform().items(), std::move(value));
-  set_field(pool, schema::field::slaves::flags, std::move(value));
+  pool.fields.set({schema::field::slaves::flags, std::move(value)});
 }
 
 }  // namespace

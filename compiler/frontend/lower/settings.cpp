@@ -72,11 +72,7 @@ model::Map env_with_settings(Evaluator& ev, model::Map env, Entries settings, mo
 }  // namespace
 
 void set_env(model::Declaration& workload, model::Value env) {
-  const auto id = *schema::find_field(workload.kind, "env");
-  auto& fields = workload.fields;
-  std::erase_if(fields, [&](const auto& entry) { return entry.field == id; });
-  fields.insert(std::ranges::find_if(fields, [&](const auto& entry) { return entry.field > id; }),
-                model::FieldValue{id, std::move(env)});
+  workload.fields.set({*schema::find_field(workload.kind, "env"), std::move(env)});
 }
 
 void add_settings_to_env(Evaluator& ev, model::Model& model) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +23,13 @@ enum class FieldId : std::uint16_t {
 #define FIELD(owner, name, type, fallback, rules, doc) owner##_##name,
 #include "compiler/model/schema/blocks.def"
 };
+
+inline constexpr std::size_t field_count =
+    std::initializer_list<FieldId>{
+#define FIELD(owner, name, type, fallback, rules, doc) FieldId::owner##_##name,
+#include "compiler/model/schema/blocks.def"
+    }
+        .size();
 
 namespace field {
 #define FIELD(owner, name, type, fallback, rules, doc)     \

@@ -28,9 +28,7 @@ Span derived_span(ProvenanceGraph* provenance, Span span, const std::vector<Span
 
 /// Returns the entry of a field that the three kinds share, or null if it is absent.
 const model::FieldValue* shared_field(const Declaration& block, std::string_view name) {
-  const auto found =
-      std::ranges::find(block.fields, *schema::find_field(block.kind, name), &model::FieldValue::field);
-  return found == block.fields.end() ? nullptr : &*found;
+  return block.fields.find(*schema::find_field(block.kind, name));
 }
 
 Value server_ports(const ServerSpec& spec, DeclId owner, Span span) {
@@ -100,7 +98,7 @@ DeclId add_state_volume(Model& model, const Declaration& block, const std::strin
   volume.name = block.name + suffix + "-state";
   volume.path = block.path + suffix + ".state";
   volume.span = span;
-  volume.fields.push_back(
+  volume.fields.set(
       {schema::field::volume::host_path, Value{model::server_storage(block.name + suffix), span}, true});
   return model.declarations.push(std::move(volume));
 }
@@ -170,15 +168,13 @@ void add_server_service(Model& model, DeclId id, ServerSpec spec, ProvenanceGrap
       {field::env, server_environment(model, block, std::move(spec.env), provenance), true},
   };
   if (!spec.capabilities.empty()) {
-    service.fields.push_back({field::capabilities, added_capabilities(spec.capabilities, span), true});
+    service.fields.set({field::capabilities, added_capabilities(spec.capabilities, span), true});
   }
   for (const auto* name : {"image", "on", "memory", "cpus", "log", "docker_flags"}) {
     if (const auto* entry = shared_field(block, name)) {
-      service.fields.push_back(
-          {*schema::find_field(BlockType::service, name), entry->value, entry->is_default});
+      service.fields.set({*schema::find_field(BlockType::service, name), entry->value, entry->is_default});
     }
   }
-  std::ranges::sort(service.fields, {}, &model::FieldValue::field);
   model.declarations.push(std::move(service));
 
   const std::string program(pull_program);
