@@ -3,7 +3,7 @@
 #   namespace herdc::embedded { extern const std::span<const File> NAME; }
 #
 # which is declared in the generated header <herdc/embedded_NAME.h>. Each entry has the file's path relative to BASE,
-# its contents and its executable bit. Entries are sorted by path, and are regenerated when a file changes.
+# its contents, its executable bit and its SHA-256. Entries are sorted by path, and are regenerated when a file changes.
 set(HERDC_EMBED_SCRIPT ${CMAKE_CURRENT_LIST_DIR}/embed_files.cmake)
 
 function(herdc_embed target name base)
@@ -21,6 +21,7 @@ struct File {
   std::string_view path;
   std::string_view bytes;
   bool executable;
+  std::string_view sha256;
 };
 #endif
 extern const std::span<const File> @name@;

@@ -15,17 +15,18 @@
 namespace herdc::runtime {
 namespace {
 
-std::string_view find_file(std::span<const embedded::File> files, std::string_view path) {
+const embedded::File& find_file(std::span<const embedded::File> files, std::string_view path) {
   const auto found = std::ranges::find(files, path, &embedded::File::path);
   HERDC_ASSERT(found != files.end(), fmt::format("the runtime must have {}", path));
-  return found->bytes;
+  return *found;
 }
 
 /// Returns the folder of `module` and those that it needs.
 const std::vector<std::string>& folders_for(std::string_view module) {
   static const auto imports = [] {
     std::map<std::string, std::vector<std::string>, std::less<>> result;
-    for (const auto& line : split(trim(find_file(embedded::linked_runtime, "imports.txt"), "\n"), "\n")) {
+    for (const auto& line :
+         split(trim(find_file(embedded::linked_runtime, "imports.txt").bytes, "\n"), "\n")) {
       const auto words = split(line, " ");
       result[words.front()].assign(words.begin() + 1, words.end());
     }
@@ -44,7 +45,7 @@ std::string linked_path(const std::string& folder) {
 }  // namespace
 
 std::string_view file(std::string_view path) {
-  return find_file(embedded::runtime_files, path);
+  return find_file(embedded::runtime_files, path).bytes;
 }
 
 std::set<std::string> paths_for(std::string_view module) {
@@ -54,12 +55,11 @@ std::set<std::string> paths_for(std::string_view module) {
 }
 
 void add_module(artifact::Tree& tree, std::string_view module, const model::Declaration& cluster) {
-  const auto add = [&](const std::string& path, std::string_view text) {
-    artifact::Lines lines(cluster.span);
-    lines.add(text.substr(0, text.size() - 1));  // `add` appends the final newline
-    tree.add(std::move(lines).finish(path, "cluster " + cluster.name, false));
+  const auto add = [&](const std::string& path, const embedded::File& source) {
+    tree.add(artifact::built_in(path, "cluster " + cluster.name, source.bytes, source.sha256, cluster.span));
   };
-  if (!tree.artifacts.contains(entry_point)) add(entry_point, file("import.sh"));
+  if (!tree.artifacts.contains(entry_point))
+    add(entry_point, find_file(embedded::runtime_files, "import.sh"));
   for (const auto& folder : folders_for(module)) {
     const auto path = linked_path(folder);
     if (!tree.artifacts.contains(path)) add(path, find_file(embedded::linked_runtime, folder + ".sh"));

@@ -70,11 +70,12 @@ void validate(const artifact::Tree& tree, DiagnosticSink& sink) {
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
   std::vector<NewFile*> files;
   for (const auto& [path, artifact] : tree.artifacts) {
-    files.push_back(&(content.files[path] = {artifact.bytes, artifact.executable, "", origin_of(artifact)}));
+    const NewFile file{artifact.bytes, artifact.executable, std::string(artifact.sha256),
+                       origin_of(artifact)};
+    auto& added = content.files.emplace_hint(content.files.end(), path, file)->second;
+    if (added.sha256.empty()) files.push_back(&added);
   }
-  parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
-    for (auto i = begin; i < end; ++i) files[i]->sha256 = sha256(files[i]->bytes);
-  });
+  parallel_for(files.size(), [&](std::size_t i) { files[i]->sha256 = sha256(files[i]->bytes); });
   content.manifest.facts = {facts.herdc_version, facts.entry, facts.ordinals, {}, facts.ledger_lines};
   auto& listed = content.manifest.files;
   auto file = content.files.begin();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
+#include <numeric>
 #include <span>
 #include <vector>
 
@@ -14,6 +15,12 @@ namespace herdc::artifact {
 /// All spans share one vector, because the output can have hundreds of thousands of lines.
 class LineOrigins {
  public:
+  LineOrigins() = default;
+  /// Gives `count` lines the same origin, which must be known.
+  LineOrigins(std::size_t count, Span origin) : spans_(count, origin), ends_(count) {
+    std::iota(ends_.begin(), ends_.end(), 1);
+  }
+
   /// Adds the origins of the next line. Unknown spans are dropped; if none is left, `fallback` is used.
   void add(std::span<const Span> spans, Span fallback = {}) {
     const auto before = spans_.size();

@@ -7,7 +7,8 @@ namespace herdc::artifact {
 namespace {
 
 std::size_t line_count(std::string_view bytes) {
-  const auto newlines = static_cast<std::size_t>(std::count(bytes.begin(), bytes.end(), '\n'));
+  std::size_t newlines = 0;  // `find` uses vector instructions, unlike `std::count`
+  for (auto at = bytes.find('\n'); at != std::string_view::npos; at = bytes.find('\n', at + 1)) ++newlines;
   return newlines + (bytes.empty() || bytes.back() == '\n' ? 0 : 1);
 }
 
@@ -50,6 +51,11 @@ Artifact copy(std::string path, std::string owner, bool executable, const Source
     at = end + 1;
   }
   return {std::move(path), std::move(owner), executable, text, std::move(origins)};
+}
+
+Artifact built_in(std::string path, std::string owner, std::string_view bytes, std::string_view sha256,
+                  Span origin) {
+  return {std::move(path), std::move(owner), false, std::string(bytes), {line_count(bytes), origin}, sha256};
 }
 
 }  // namespace herdc::artifact

@@ -46,4 +46,8 @@ class Lines {
 Artifact copy(std::string path, std::string owner, bool executable, const SourceMap& sources, FileId source,
               Span named);
 
+/// Returns a file that is compiled into herdc with its digest. Each line is attributed to `origin`.
+Artifact built_in(std::string path, std::string owner, std::string_view bytes, std::string_view sha256,
+                  Span origin);
+
 }  // namespace herdc::artifact

@@ -18,6 +18,8 @@ struct Artifact {
   bool executable = false;
   std::string bytes;
   LineOrigins origins;
+  /// The digest of `bytes` if they are compiled into herdc, and otherwise empty.
+  std::string_view sha256 = {};
 };
 
 /// The generated directory of one cluster, held in memory and sorted by path.

@@ -60,7 +60,7 @@ using Modules = std::map<std::string, Module, std::less<>>;
 const Modules& all_modules() {
   static const auto modules = [] {
     Modules result;
-    for (const auto& [path, text, is_executable] : embedded::runtime_files) {
+    for (const auto& [path, text, is_executable, digest] : embedded::runtime_files) {
       if (is_module(path, text)) result.emplace(path.substr(0, path.rfind('.')), read_module(text));
     }
     return result;
@@ -134,7 +134,7 @@ std::string link_folder(const std::string& folder) {
   }
 
   auto script = linked_head(folder, modules);
-  for (const auto& [path, text, is_executable] : embedded::runtime_files) {
+  for (const auto& [path, text, is_executable, digest] : embedded::runtime_files) {
     if (folder_of(path) == folder && !is_module(path, text)) {
       script += heading(path) + here_document(path, text);
     }
