@@ -39,6 +39,14 @@ TEST_CASE("a module is loaded with those that it names, and no others") {
   CHECK_FALSE(user.has_loaded("prometheus"));
 }
 
+TEST_CASE("a module in a default is loaded only for a block that may need it") {
+  LibraryUser user;
+  user.compile("machines ops { hosts = \"ops1\" }\nproxy edge { on = ops }  # not dhcp\n");
+  CHECK_FALSE(user.sink.has_errors());
+  CHECK(user.has_loaded("haproxy"));
+  CHECK_FALSE(user.has_loaded("kea"));
+}
+
 TEST_CASE("a template can name a module") {
   LibraryUser user;
   user.files.add("motd", "\\(std.ruby.image.name)\n");

@@ -236,16 +236,19 @@ std::string defaults_text(const schema::BlockTypeInfo& block_type) {
   return text + "}\n";
 }
 
+/// The modules of the standard library that the defaults name, by block type.
+using DefaultModules = std::map<std::string, std::set<std::string>>;
+
 /// Parses the defaults of blocks.def as one source file per block type, so that they are evaluated and
 /// displayed like other values.
-ast::File load_defaults(SourceMap& sources, DiagnosticSink& sink) {
+ast::File load_defaults(SourceMap& sources, DefaultModules& named, DiagnosticSink& sink) {
   ast::File all;
   syntax::ParseCache cache;
   for (const auto& block_type : schema::all_block_types()) {
     const auto id = sources.add(fmt::format("std:defaults/{}", block_type.name), defaults_text(block_type));
     auto file = syntax::parse(sources, id, sink, {}, cache);
     all.id = id;
-    all.standard_modules.merge(file.standard_modules);
+    if (!file.standard_modules.empty()) named.emplace(block_type.name, std::move(file.standard_modules));
     std::move(file.items.begin(), file.items.end(), std::back_inserter(all.items));
   }
   return all;
@@ -269,9 +272,18 @@ ModuleSources add_module_sources(const FileSystem& standard, SourceMap& sources)
   return modules;
 }
 
-/// Parses the `wanted` modules that exist, and those that they name.
+/// Adds the modules that `file` names, and those in the defaults of each block type that it may use.
+void add_needed_modules(const ast::File& file, const DefaultModules& defaults, std::set<std::string>& names) {
+  names.insert(file.standard_modules.begin(), file.standard_modules.end());
+  for (const auto& [block_type, modules] : defaults) {
+    if (file.identifiers.contains(block_type)) names.insert(modules.begin(), modules.end());
+  }
+}
+
+/// Parses the `wanted` modules that exist, and those that they need.
 StandardModules parse_modules(std::set<std::string> wanted, const ModuleSources& all,
-                              const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink) {
+                              const DefaultModules& defaults, const FileSystem& standard, SourceMap& sources,
+                              DiagnosticSink& sink) {
   StandardModules modules;
   syntax::ParseCache cache;
   while (!wanted.empty()) {
@@ -280,18 +292,16 @@ StandardModules parse_modules(std::set<std::string> wanted, const ModuleSources&
     for (const auto id : module->second) {
       auto& file = modules[module->first].emplace_back(syntax::parse(sources, id, sink, {}, cache));
       load_templates(file, standard, "", sources, sink);
-      wanted.insert(file.standard_modules.begin(), file.standard_modules.end());
+      add_needed_modules(file, defaults, wanted);
     }
   }
   return modules;
 }
 
-/// Returns the modules of the standard library that the project, its packages and the defaults name.
-std::set<std::string> named_modules(const Program& program) {
-  auto names = program.defaults.standard_modules;
-  const auto add = [&](const ast::File& file) {
-    names.insert(file.standard_modules.begin(), file.standard_modules.end());
-  };
+/// Returns the modules of the standard library that the project and its packages need.
+std::set<std::string> needed_modules(const Program& program, const DefaultModules& defaults) {
+  std::set<std::string> names;
+  const auto add = [&](const ast::File& file) { add_needed_modules(file, defaults, names); };
   std::ranges::for_each(program.files, add);
   for (const auto& [root, package] : program.packages) std::ranges::for_each(package.files, add);
   return names;
@@ -355,7 +365,7 @@ std::set<std::string> module_names(const FileSystem& standard) {
 }
 
 StandardModules load_standard(const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink) {
-  return parse_modules(module_names(standard), add_module_sources(standard, sources), standard, sources,
+  return parse_modules(module_names(standard), add_module_sources(standard, sources), {}, standard, sources,
                        sink);
 }
 
@@ -367,10 +377,11 @@ Program load(const std::string& entry, const FileSystem& project, const FileSyst
   loader.load_entry(entry);
   loader.store(program);
   const auto modules = add_module_sources(standard, sources);
-  program.defaults = load_defaults(sources, sink);
-  auto wanted = named_modules(program);
+  DefaultModules in_defaults;
+  program.defaults = load_defaults(sources, in_defaults, sink);
+  auto wanted = needed_modules(program, in_defaults);
   wanted.insert(extra_modules.begin(), extra_modules.end());
-  program.standard = parse_modules(std::move(wanted), modules, standard, sources, sink);
+  program.standard = parse_modules(std::move(wanted), modules, in_defaults, standard, sources, sink);
   for (const auto& [name, files] : modules) {
     if (!program.standard.contains(name)) program.unloaded_modules.insert(name);
   }

@@ -54,7 +54,7 @@ struct Program {
 };
 
 /// Parses `entry`, the files and packages that it uses, and the modules of the standard library
-/// ("<module>/<file>.herd") that those, the schema's defaults or `extra_modules` name, directly or
+/// ("<module>/<file>.herd") that those, the defaults of their blocks or `extra_modules` name, directly or
 /// indirectly.
 ///
 /// Paths are relative to the project root. Reports unreadable files, `use` cycles and syntax errors to

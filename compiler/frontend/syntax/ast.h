@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_set>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -280,7 +281,8 @@ struct File {
   std::vector<Comment> comments;  ///< in source order
   bool broken = false;  ///< a declaration was dropped after an error, so unknown names are not reported
   std::vector<std::shared_ptr<Template>> templates = {};  ///< in source order
-  std::set<std::string> standard_modules = {};  ///< each MODULE of a `std.MODULE`, also in its templates
+  std::set<std::string> standard_modules = {};       ///< each MODULE of a `std.MODULE`, also in its templates
+  std::unordered_set<std::string> identifiers = {};  ///< whatever their role
 };
 
 }  // namespace herdc::ast

@@ -77,6 +77,10 @@ void parse_source(ParseCache& cache, Reporter& reporter, ast::File& file) {
   }
   file.comments = std::move(list->comments);
   file.broken = list->incomplete;
+  for (const auto& token : list->tokens) {
+    if (token.kind != TokenKind::identifier) continue;
+    file.identifiers.insert(std::string(reporter.text().substr(token.begin, token.end - token.begin)));
+  }
   parse_declarations(list->tokens, cache, reporter, file);
 }
 
