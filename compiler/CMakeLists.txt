@@ -57,7 +57,6 @@ set(stdlib ${CMAKE_SOURCE_DIR}/stdlib)
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${stdlib}/*.herd ${stdlib}/*.sh ${stdlib}/*Dockerfile
   ${stdlib}/*.pl ${stdlib}/*.jq ${stdlib}/*.awk ${stdlib}/*.xml ${stdlib}/*.yml ${stdlib}/*.tmpl ${stdlib}/herd.lock)
 herdc_embed(herdc_pipeline standard_library ${stdlib} ${standard_library})
-herdc_embed(herdc_model official_images ${stdlib} ${stdlib}/official_images.yaml)
 
 set(runtime ${CMAKE_SOURCE_DIR}/runtime)
 file(GLOB_RECURSE bash_library CONFIGURE_DEPENDS RELATIVE ${runtime} ${runtime}/*)

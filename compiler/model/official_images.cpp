@@ -8,66 +8,13 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
-#include "compiler/support/base/assert.h"
-#include "compiler/support/base/data.h"
 #include "compiler/support/base/text.h"
-#include "herdc/embedded_official_images.h"
 
 namespace herdc::model {
 namespace {
 
-/// Returns the entry `key` of a map in the table, or an empty value if it has none.
-template <class T>
-T entry_of(const data::Node& node, std::string_view key) {
-  const auto& entries = std::get<data::Node::Map>(node.data);
-  const auto found = std::ranges::find(entries, key, &data::Node::Entry::key);
-  return found == entries.end() ? T{} : std::get<T>(found->value.data);
-}
-
-DatabaseFacts read_facts(const data::Node::Entry& row) {
-  DatabaseFacts facts;
-  facts.repository = row.key;
-  for (const auto& item : entry_of<data::Node::List>(row.value, "init_env")) {
-    const auto& name = std::get<std::string>(item.data);
-    facts.init_env.insert(facts.init_env.end(), {name, name + "_FILE"});
-  }
-  facts.data_path = entry_of<std::string>(row.value, "data_path");
-  facts.data_variable = entry_of<std::string>(row.value, "data_variable");
-  facts.data_option = entry_of<std::string>(row.value, "data_option");
-  for (const auto& item : entry_of<data::Node::List>(row.value, "data_defaults")) {
-    facts.data_defaults.push_back(std::get<std::string>(item.data));
-  }
-  for (const auto& item : entry_of<data::Node::List>(row.value, "versions")) {
-    if (const auto in_tag = entry_of<std::string>(item, "in_tag"); !in_tag.empty()) {
-      facts.tag_patterns[entry_of<std::string>(item, "variable")] = in_tag;
-    }
-    facts.versions.push_back({.variable = entry_of<std::string>(item, "variable"),
-                              .pattern = entry_of<std::string>(item, "pattern"),
-                              .subject = entry_of<std::string>(item, "subject")});
-  }
-  facts.password_change = entry_of<std::string>(row.value, "password_change");
-  for (const auto& item : entry_of<data::Node::List>(row.value, "replica_words")) {
-    facts.replica_words.push_back(std::get<std::string>(item.data));
-  }
-  facts.may_be_cache = entry_of<bool>(row.value, "may_be_cache");
-  return facts;
-}
-
-std::vector<DatabaseFacts> read_table() {
-  const auto document = data::parse_yaml(embedded::official_images.front().bytes);
-  HERDC_ASSERT(document.errors.empty(), "stdlib/official_images.yaml is invalid");
-  std::vector<DatabaseFacts> table;
-  for (const auto& row : std::get<data::Node::Map>(document.root.data)) table.push_back(read_facts(row));
-  return table;
-}
-
-const std::vector<DatabaseFacts>& all_facts() {
-  static const auto table = read_table();
-  return table;
-}
-
 std::optional<OfficialDatabase> look_up(const dockerfile::ImageName& name, Span span) {
-  for (const auto& facts : all_facts()) {
+  for (const auto& facts : all_database_facts()) {
     if (name.repository.ends_with("/" + facts.repository)) return OfficialDatabase{&facts, name.tag, span};
   }
   return std::nullopt;
@@ -122,9 +69,10 @@ MountView data_mount(Workload workload, const DatabaseFacts& facts) {
 /// Recognizes a derived image by how it is used. MariaDB also accepts the variables of MySQL, so the row with
 /// the most variables wins, and then the one whose program the name of the image has.
 std::optional<OfficialDatabase> recognize(Workload workload, const Declaration& root) {
+  if (workload.mounts().empty()) return std::nullopt;
   std::optional<OfficialDatabase> found;
   std::pair<std::ptrdiff_t, bool> best_rank = {0, true};
-  for (const auto& facts : all_facts()) {
+  for (const auto& facts : all_database_facts()) {
     const auto mount = facts.data_path.empty() ? MountView() : data_mount(workload, facts);
     if (!mount) continue;
     const auto is_set = [&](const std::string& variable) { return workload.env().contains(variable); };
@@ -173,7 +121,7 @@ bool may_be_database(const Model& model, const Declaration& workload) {
   if (derived(model, look_up_root, lineage.back())->has_value()) return true;
 
   const auto* settings = settings_of(model, lineage.back());
-  return std::ranges::any_of(all_facts(), [&](const DatabaseFacts& facts) {
+  return std::ranges::any_of(all_database_facts(), [&](const DatabaseFacts& facts) {
     if (facts.data_path.empty()) return false;
     const auto is_data = [&](const std::string& volume) { return is_within(volume, facts.data_path); };
     return data_mount(Workload(workload), facts).exists() ||

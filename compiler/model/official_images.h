@@ -1,31 +1,13 @@
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
+#include "compiler/model/database_facts.h"
 #include "compiler/model/views.h"
 
-/// The official images of databases. stdlib/official_images.yaml has the facts, and explains each member.
+/// The official images of databases.
 namespace herdc::model {
-
-struct DatabaseFacts {
-  struct Version {
-    std::string variable, pattern, subject;
-  };
-  std::string repository;
-  std::vector<std::string> init_env;  ///< Includes the names with `_FILE`.
-  std::string data_path;              ///< May be empty.
-  std::string data_variable;          ///< The same.
-  std::string data_option;            ///< The same.
-  std::vector<std::string> data_defaults;
-  std::vector<Version> versions;
-  std::map<std::string, std::string> tag_patterns;  ///< The `in_tag` of `versions`, by variable.
-  std::string password_change;                      ///< May be empty.
-  std::vector<std::string> replica_words;
-  bool may_be_cache = false;
-};
 
 /// The official image that a service or an app runs.
 struct OfficialDatabase {

@@ -323,8 +323,8 @@ END
 
 # The patterns are those of the table, and the values are those of the official images.
 check_data_version() { # VARIABLE PRESENT WANTED [MESSAGE]
-  local table=$BATS_TEST_DIRNAME/../../stdlib/official_images.yaml pattern
-  pattern=$(sed -n "s/.*variable: $1, pattern: '\(.*\)'.*/\1/p" "$table" | head -n 1)
+  local table=$BATS_TEST_DIRNAME/../../compiler/model/database_facts.cpp pattern
+  pattern=$(sed -En "s/.*\{\"$1\", R?\"\(?([^\")]*).*/\1/p" "$table" | head -n 1)
   check_guard "docker fake set db env.$1=$2; docker fake image db:2 env.$1=$3" \
     "image_id_of db:2; image_id=\$REPLY data_versions=('$1 $pattern format'); steps() { require_same_data_version; }" \
     '' "${4-}"

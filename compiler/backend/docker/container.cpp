@@ -132,7 +132,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   }
   if (const auto official = model::official_database(builder.model(), service)) {
     const auto word = [&](const std::string& text) { return Word{ShellWord::literal(text), official->span}; };
-    for (const auto& [variable, pattern, subject] : official->facts->versions) {
+    for (const auto& [variable, pattern, subject, in_tag] : official->facts->versions) {
       container.data_versions.push_back(word(fmt::format("{} {} {}", variable, pattern, subject)));
     }
     if (const auto& variable = official->facts->data_variable; !variable.empty()) {

@@ -55,9 +55,9 @@ class DatabaseEntries {
 
   /// Returns as much of a version as the tag has. Only the hosts can see the rest.
   std::string version_in_tag(const model::DatabaseFacts::Version& version) const {
-    if (const auto in_tag = facts_.tag_patterns.find(version.variable); in_tag != facts_.tag_patterns.end()) {
+    if (!version.in_tag.empty()) {
       const auto suffix = split(database_.tag, "-").back();
-      return Regex(in_tag->second).matches(suffix) ? suffix : "";
+      return Regex(version.in_tag).matches(suffix) ? suffix : "";
     }
     const Regex pattern(version.pattern);
     const auto number = matching_start(database_.tag, pattern);

@@ -17,7 +17,7 @@ guarded_volumes=() # the names of the volumes whose writers wait for this job; s
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
 
-# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+# For the official image of a database; see compiler/model/database_facts.h in herdc's repository.
 data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable that identifies the format or the place of its data
 password_change='' # the command in the container that changes a password
 

@@ -1,4 +1,4 @@
-"""Tests that the facts in stdlib/official_images.yaml apply to each way of naming an image, and can be overridden."""
+"""Tests that the facts in model/database_facts.cpp apply to each way of naming an image, and can be overridden."""
 import json
 
 from herdc import main
