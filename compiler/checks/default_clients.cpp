@@ -77,12 +77,24 @@ class UnknownClientCheck {
     return pools;
   }
 
-  std::optional<UnknownClient> find_unknown_hosts(const Declaration& client) const {
+  /// Remembers the result, because all apps ask about the same pools.
+  model::HostId first_without_address(DeclId group) {
+    const auto [found, is_new] = without_address_.try_emplace(group);
+    if (is_new) {
+      const auto hosts = model_.hosts_of(group);
+      const auto host =
+          std::ranges::find_if(hosts, [&](auto id) { return model_.hosts[id].address.empty(); });
+      if (host != hosts.end()) found->second = *host;
+    }
+    return found->second;
+  }
+
+  std::optional<UnknownClient> find_unknown_hosts(const Declaration& client) {
     const auto unknown = [&](std::string alternative) {
       return UnknownClient{fmt::format("herdc does not know the addresses of `{}`", client.path),
                            std::move(alternative)};
     };
-    auto hosts = model_.hosts_of(model_.id_of(client));
+    std::vector groups{model_.id_of(client)};
     auto schedulers = model::schedulers_of(client);
     if (client.kind == BlockType::app && schedulers.empty()) schedulers.emplace_back();
     for (const auto scheduler : schedulers) {
@@ -92,11 +104,11 @@ class UnknownClientCheck {
       }
       const auto pools = pools_for(scheduler);
       if (pools.empty()) return unknown("or declare the agents that run it, with their `address`");
-      for (const auto pool : pools) std::ranges::copy(model_.hosts_of(pool), std::back_inserter(hosts));
+      groups.insert(groups.end(), pools.begin(), pools.end());
     }
-    for (const auto id : hosts) {
-      if (const auto& host = model_.hosts[id]; host.address.empty()) {
-        return unknown(fmt::format("or set the `address` of `{}`", model_[host.machines].path));
+    for (const auto group : groups) {
+      if (const auto id = first_without_address(group); id.valid()) {
+        return unknown(fmt::format("or set the `address` of `{}`", model_[model_.hosts[id].machines].path));
       }
     }
     return std::nullopt;
@@ -152,6 +164,7 @@ class UnknownClientCheck {
   const Model& model_;
   DiagnosticSink& sink_;
   std::multimap<DeclId, const model::AddressUse*> uses_;  ///< by their reader
+  std::map<DeclId, model::HostId> without_address_;
 };
 
 // Ports without a client

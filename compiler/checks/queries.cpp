@@ -13,6 +13,7 @@ namespace {
 
 void collect_strings(std::string_view name, AnyView value, HostId host, std::vector<ProcessString>& strings) {
   if (host.valid()) value = value.at(host);
+  if (!value) return;
   if (const auto text = value.as_string()) return strings.push_back({std::string(name), *text, text.span()});
   if (value.varies()) {
     for (const auto own : value.variants()) collect_strings(name, own, host, strings);

@@ -9,7 +9,7 @@ namespace herdc::model {
 namespace {
 
 TEST_CASE("fields stay in schema order, and the last value of each one counts") {
-  std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
+  std::mt19937 random(1);  // NOLINT: the same changes in every run
   Fields fields;
   std::map<schema::FieldId, std::int64_t> expected;
   for (std::int64_t step = 0; step < 400; ++step) {
