@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::string_view docker_hub = "docker.io";
 constexpr std::size_t max_repository_bytes = 255;
+constexpr std::size_t max_tag_bytes = 128;
 
 /// Splits a repository into its registry and its path, and fills in Docker's defaults for both.
 std::pair<std::string, std::string> split_registry(std::string_view repository) {
@@ -38,6 +39,15 @@ Result<std::string> normalize_repository(std::string_view repository) {
   return registry + "/" + path;
 }
 
+bool is_sha256_digits(std::string_view text) {
+  return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+bool is_sha256_digest(std::string_view text) {
+  constexpr std::string_view prefix = "sha256:";
+  return text.starts_with(prefix) && is_sha256_digits(text.substr(prefix.size()));
+}
+
 }  // namespace
 
 std::string ImageName::text() const {
@@ -45,22 +55,22 @@ std::string ImageName::text() const {
 }
 
 Result<ImageName> parse_image_name(std::string_view text) {
-  static const Regex digest_grammar("sha256:[0-9a-f]{64}");
-  static const Regex tag_grammar("\\w[\\w.-]{0,127}");
-  static const Regex image_id("(sha256:)?[0-9a-f]{64}");
+  // A counted repetition makes a pattern slow to compile, so the length is checked separately.
+  static const Regex tag_grammar("\\w[\\w.-]*");
   if (text.empty()) return Failure{"it is empty"};
-  if (image_id.matches(text)) return Failure{"an image ID does not name a repository"};
+  if (is_sha256_digits(text) || is_sha256_digest(text))
+    return Failure{"an image ID does not name a repository"};
   ImageName name;
   if (const auto at = text.find('@'); at != std::string_view::npos) {
     name.digest = text.substr(at + 1);
-    if (!digest_grammar.matches(name.digest)) {
+    if (!is_sha256_digest(name.digest)) {
       return Failure{"the digest must be \"sha256:\" and 64 hexadecimal digits"};
     }
     text = text.substr(0, at);
   }
   if (const auto colon = text.find_last_of(":/"); colon != std::string_view::npos && text[colon] == ':') {
     name.tag = text.substr(colon + 1);
-    if (!tag_grammar.matches(name.tag)) {
+    if (name.tag.size() > max_tag_bytes || !tag_grammar.matches(name.tag)) {
       return Failure{"a tag consists of up to 128 letters, digits, `_`, `.` and `-`"};
     }
     text = text.substr(0, colon);

@@ -4,27 +4,39 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
+#include <optional>
 
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
+namespace {
+
+/// Accepts no leading zeros, which some programs read as octal.
+std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
+  std::uint32_t number = 0;
+  for (int count = 0; count < 4; ++count) {
+    const auto end = count < 3 ? text.find('.') : text.size();
+    if (end == std::string_view::npos) return std::nullopt;
+    std::uint8_t octet = 0;
+    const auto [rest, error] = std::from_chars(text.data(), text.data() + end, octet);
+    if (error != std::errc() || rest != text.data() + end || (end > 1 && text.front() == '0'))
+      return std::nullopt;
+    number = number << 8 | octet;
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return number;
+}
+
+}  // namespace
 
 bool is_ipv4(std::string_view text) {
-  const auto is_byte = [](const std::string& part) {
-    const auto number = parse_integer(part).value_or(-1);
-    return number >= 0 && number <= 255 && std::to_string(number) == part;
-  };
-  const auto parts = split(text, ".");
-  return parts.size() == 4 && std::ranges::all_of(parts, is_byte);
+  return parse_ipv4(text).has_value();
 }
 
 std::uint32_t address_number(std::string_view address) {
-  std::uint32_t number = 0;
-  for (const auto& octet : split(address, ".")) {
-    number = number << 8 | static_cast<std::uint32_t>(parse_integer(octet).value_or(0));
-  }
-  return number;
+  return parse_ipv4(address).value_or(0);
 }
 
 std::string address_text(std::uint32_t number) {
