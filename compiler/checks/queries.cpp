@@ -15,11 +15,13 @@ void collect_strings(std::string_view name, AnyView value, HostId host, std::vec
   if (host.valid()) value = value.at(host);
   if (!value) return;
   if (const auto text = value.as_string()) return strings.push_back({std::string(name), *text, text.span()});
-  if (value.varies()) {
+  if (const auto list = value.as_list()) {
+    for (const auto item : list) collect_strings(name, item, host, strings);
+  } else if (value.varies()) {
     for (const auto own : value.variants()) collect_strings(name, own, host, strings);
+  } else {
+    for (const auto& [key, item] : value.as_map()) collect_strings(key, item, host, strings);
   }
-  for (const auto item : value.as_list()) collect_strings(name, item, host, strings);
-  for (const auto& [key, item] : value.as_map()) collect_strings(key, item, host, strings);
 }
 
 /// Returns the field that replaces the image's entrypoint: `entrypoint` of a service or `cmd` of an app.
@@ -44,10 +46,13 @@ void replace_field(Declaration& declaration, std::string_view name, model::Value
 }  // namespace
 
 std::vector<ProcessString> process_strings(Workload workload, HostId host) {
+  const auto env = workload.env();
+  const auto args = workload.args();
   std::vector<ProcessString> strings;
-  for (const auto& [name, value] : workload.env()) collect_strings(name, value, host, strings);
+  strings.reserve(env.size() + args.size() + 1);
+  for (const auto& [name, value] : env) collect_strings(name, value, host, strings);
   collect_strings(workload.is_app() ? "cmd" : "entrypoint", own_command(workload), host, strings);
-  collect_strings("args", AnyView(workload.args().raw()), host, strings);
+  collect_strings("args", AnyView(args.raw()), host, strings);
   for (const auto& [name, value] : model::raw_variables(*workload)) {
     collect_strings(name, AnyView(value), host, strings);
   }

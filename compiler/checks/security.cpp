@@ -252,16 +252,18 @@ class SecretSearch {
     if (const auto number = value.as<std::int64_t>()) {  // smaller numbers are counts
       return *number > 999 && check(std::to_string(*number), value.span(), at);
     }
-    bool found = search_list(value.as_list(), at);
+    if (const auto list = value.as_list()) return search_list(list, at);
+    bool found = false;
     if (const auto record = value.as<model::Record>()) {
       for (const auto& [id, member] : record->fields) {
         found |= search(AnyView(member), {.field = schema::info(id).name});
       }
     }
-    for (const auto& [key, member] : value.as_map()) {
+    const auto map = value.as_map();
+    if (!map) return found;
+    for (const auto& [key, member] : map) {
       if (dockerfile::has_url_password(key)) found |= check(key, member.key_span(), {.field = at.field});
-      found |=
-          search(member, {at.field, key == "value" ? name_of_pair(value.as_map()) : key, at.name, at.parent});
+      found |= search(member, {at.field, key == "value" ? name_of_pair(map) : key, at.name, at.parent});
     }
     return found;
   }

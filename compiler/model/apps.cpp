@@ -14,7 +14,8 @@ std::string app_id(const Declaration& app) {
 }
 
 const Value* raw_field(const Declaration& app, std::initializer_list<std::string_view> path) {
-  AnyView value(as<AppView>(app).marathon());
+  AnyView value(app.find(schema::field::app::marathon));
+  if (!value) return nullptr;
   for (const auto key : path) value = value.as_map()[key];
   return value.raw();
 }
@@ -29,6 +30,7 @@ std::vector<const Value*> raw_docker_parameters(const Declaration& app, std::str
 }
 
 Map raw_variables(const Declaration& app) {
+  if (raw_field(app, {}) == nullptr) return {};
   auto variables = AnyView(raw_field(app, {"env"})).as_map().items();
   for (const auto* parameter : raw_docker_parameters(app, "env")) {
     const auto& assignment = *Typed<std::string>(parameter);

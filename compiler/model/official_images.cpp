@@ -69,7 +69,6 @@ MountView data_mount(Workload workload, const DatabaseFacts& facts) {
 /// Recognizes a derived image by how it is used. MariaDB also accepts the variables of MySQL, so the row with
 /// the most variables wins, and then the one whose program the name of the image has.
 std::optional<OfficialDatabase> recognize(Workload workload, const Declaration& root) {
-  if (workload.mounts().empty()) return std::nullopt;
   std::optional<OfficialDatabase> found;
   std::pair<std::ptrdiff_t, bool> best_rank = {0, true};
   for (const auto& facts : all_database_facts()) {
@@ -91,11 +90,10 @@ std::optional<OfficialDatabase> recognize(Workload workload, const Declaration& 
 
 std::optional<OfficialDatabase> official_database(const Model& model, const Declaration& workload) {
   const auto lineage = image_lineage(model, workload);
-  if (lineage.empty() || workload.kind == schema::BlockType::job || job_of(model, workload) ||
-      declared_database(model, workload) == false) {
-    return std::nullopt;
-  }
+  if (lineage.empty() || workload.kind == schema::BlockType::job) return std::nullopt;
   const auto found = *derived(model, look_up_root, lineage.back());
+  if (!found && Workload(workload).mounts().empty()) return std::nullopt;
+  if (job_of(model, workload) || declared_database(model, workload) == false) return std::nullopt;
   if (!found) return recognize(Workload(workload), model[lineage.back()]);
   return found->facts->may_be_cache && !has_writable_mount(workload) ? std::nullopt : found;
 }

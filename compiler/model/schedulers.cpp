@@ -23,9 +23,13 @@ DeclId scheduler_of(const Declaration& declaration) {
 
 std::vector<DeclId> schedulers_of(const Declaration& declaration) {
   std::vector<DeclId> schedulers;
-  for (const auto entry : as<AppView>(declaration).on()) schedulers.push_back(*entry);
-  if (const auto masters = as<SlavesView>(declaration).masters()) schedulers.push_back(*masters);
-  if (const auto id = scheduler_of(declaration); id.valid()) schedulers.push_back(id);
+  if (declaration.kind == BlockType::app) {
+    if (const auto on = AppView(declaration).on()) schedulers = on.to_vector();
+  } else if (const auto masters = as<SlavesView>(declaration).masters()) {
+    schedulers.push_back(*masters);
+  } else if (const auto id = scheduler_of(declaration); id.valid()) {
+    schedulers.push_back(id);
+  }
   return schedulers;
 }
 
@@ -37,13 +41,14 @@ DeclId scheduler_on(const Model& model, const Declaration& declaration, std::str
 }
 
 bool runs_on(const Model& model, const Declaration& declaration, std::string_view engine) {
-  if (scheduler_on(model, declaration, engine).valid()) return true;
-  if (engine != schema::default_engine ||
-      (declaration.kind != BlockType::app && declaration.kind != BlockType::slaves)) {
-    return false;
+  bool has_engine = false;
+  for (const auto id : schedulers_of(declaration)) {
+    const auto own = engine_of(model[id]);
+    if (own == engine) return true;
+    has_engine |= !own.empty();
   }
-  return std::ranges::all_of(schedulers_of(declaration),
-                             [&](DeclId id) { return engine_of(model[id]).empty(); });
+  return !has_engine && engine == schema::default_engine &&
+         (declaration.kind == BlockType::app || declaration.kind == BlockType::slaves);
 }
 
 const schema::EngineTraits* engine_with(const Model& model, const Declaration& declaration,

@@ -167,6 +167,7 @@ std::vector<DeclId> image_lineage(const Model& model, const Declaration& workloa
 
 std::vector<DeclId> image_lineage(const Model& model, DeclId image) {
   std::vector<DeclId> ids;
+  ids.reserve(4);
   for (auto id = image; id.valid() && std::ranges::count(ids, id) == 0;) {
     ids.push_back(id);
     const auto from = model.dockerfile_bases.find(id);

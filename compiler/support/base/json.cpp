@@ -235,7 +235,8 @@ bool is_plain(std::string_view text) {
 
 std::string quoted(const std::string& text) {
   if (is_plain(text)) return '"' + text + '"';
-  const auto whole = nlohmann::json(text).dump();
+  auto whole = nlohmann::json(text).dump();
+  if (std::ranges::all_of(whole, [](char c) { return c >= ' ' && c <= '~'; })) return whole;
   std::string result;
   for (std::size_t at = 0; at < whole.size();) {
     const auto [code_point, size] = utf8::decode(whole, at);
