@@ -13,13 +13,14 @@ import re
 import select
 import signal
 import sys
-import tarfile
 import time
 from pathlib import Path
 
 
 state = Path(os.environ["STATE"])
 disk = state / "hosts" / sys.argv[-2]
+session = os.getpid()
+MAX_PAYLOAD = 4000
 
 
 # --- The session, as tools/ssh/session.h describes it ---
@@ -40,6 +41,11 @@ def receive_shared_files():
         kept.write_bytes(archive)
     with open(state / "sessions", "a") as sessions:
         sessions.write(json.dumps({"address": sys.argv[-2], "has_received_shared": is_missing}) + "\n")
+    return archive
+
+
+def unpack(archive):
+    import tarfile  # few sessions need it, and the tests start thousands
     with tarfile.open(fileobj=io.BytesIO(archive)) as members:
         return {entry.name: members.extractfile(entry).read() for entry in members}
 
@@ -47,7 +53,7 @@ def receive_shared_files():
 def relay(number, pid, streams):
     while streams:
         for pipe in select.select(list(streams), [], [])[0]:
-            if data := os.read(pipe, 4000):
+            if data := os.read(pipe, MAX_PAYLOAD):
                 send(streams[pipe], number, data)
             else:
                 del streams[pipe]
@@ -73,11 +79,35 @@ def start_command(number):
         os._exit(0)
 
 
+def run_in_session(number, command):
+    """Calls `command` without the cost of a process. It must neither wait nor print much."""
+    sys.stdout, sys.stderr = (io.TextIOWrapper(io.BytesIO(), write_through=True) for _ in range(2))
+    try:
+        status = command()
+    except Exception:
+        sys.excepthook(*sys.exc_info())
+        status = 1
+    printed = {"output": sys.stdout.buffer.getvalue(), "errors": sys.stderr.buffer.getvalue()}
+    sys.stdout, sys.stderr = sys.__stdout__, sys.__stderr__
+    for kind, data in printed.items():
+        for start in range(0, len(data), MAX_PAYLOAD):
+            send(kind, number, data[start:start + MAX_PAYLOAD])
+    send("exit", number, str(status).encode())
+
+
+def run(number, words, files):
+    _, _, host, _, operation, *arguments = words
+    extra = json.loads(read(f"{operation}.json") or "{}")
+    if not extra:
+        run_in_session(number, lambda: operate(host, operation, arguments, files, extra))
+    elif start_command(number):
+        sys.exit(operate(host, operation, arguments, files, extra))
+
+
 def serve():
-    """Returns once for each command, in a process of its own, with its words and its files."""
     for stream in sys.stdout, sys.stderr:
         print("a login banner\nherd:started", file=stream, flush=True)
-    paths = receive_shared_files()
+    shared, paths = receive_shared_files(), {}
     send("ready", 0)
     while header := sys.stdin.buffer.readline():
         kind, number, size = header.decode().split()
@@ -89,19 +119,13 @@ def serve():
             paths[path.decode()] = contents
         elif kind == "link":
             existing, path = payload.decode().split("\0")
+            if existing not in paths:
+                paths.update(unpack(shared))
             paths[path] = paths[existing]
-        elif kind == "run" and start_command(number):
+        elif kind == "run":
             prefix = f"{number}/"
             own = {path.removeprefix(prefix): contents for path, contents in paths.items() if path.startswith(prefix)}
-            return payload.decode().split("\0")[:-1], own
-    sys.exit(0)
-
-
-if (disk / "down").exists():
-    print(f"ssh: connect to host {sys.argv[-2]} port 22: No route to host", file=sys.stderr)
-    sys.exit(255)
-session = os.getpid()
-(_, _, host, _, operation, *arguments), files = serve()
+            run(number, payload.decode().split("\0")[:-1], own)
 
 
 # --- The operations ---
@@ -119,7 +143,7 @@ def report(kind, **members):
     print(json.dumps({"kind": kind, **members}))
 
 
-def probe():
+def probe(arguments, files):
     for name in (name for name in files if name.startswith("tree/core/")):
         write(name, files[name].decode(errors="replace"))
     running = [path.name for path in disk.glob("running/*")]
@@ -140,42 +164,49 @@ def probe():
             report("service", resource=name, action="add", health="absent")
 
 
-with open(state / "calls", "a") as calls:
-    secrets = {name.removeprefix("secrets/"): value.hex()
-               for name, value in files.items() if name.startswith("secrets/") and value}
-    calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
-                            "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
-extra = json.loads(read(f"{operation}.json") or "{}")
-time.sleep(extra.get("seconds", 0))
-if "builds" in files:
-    write("builds", read("builds") + files["builds"].decode())
-match None if "status" in extra else operation:
-    case "identify":
-        report("host", record=read("record") and hashlib.sha256(read("record").encode()).hexdigest(),
-               revision=read("revision")[3:15])
-    case "builds" | "record" | "revision" | "volumes": print(read(operation), end="")
-    case "store_revision": write("revision", files["revision"].decode())
-    case "store_record": write("record", files["record"].decode())
-    case "find_unstarted":
-        print(*(mount for mount in arguments if not read("running/" + mount.partition(":")[0])), sep="\n")
-    case "read_log": print(read("commands/log"), end="")
-    case "unlock" | "log_command":
-        for name in files.keys() & {"record", "revision"}:
-            write(name, files[name].decode())
-        write("commands/log", read("commands/log") + files.get("entry", b"").decode())
-    case "probe": probe()
-    case "deliver": write("release", arguments[0])
-    case "update":
-        write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
-        write(f"stopped/{arguments[1]}", "")
-    case "stop": write(f"stopped/{arguments[2]}", "yes")
-    case "run_deployed" if "--status" not in arguments: write(f"stopped/{arguments[1]}", "")
-    case "remove": (disk / "running" / arguments[2]).unlink()
-if "shell" in extra:
-    sys.stdout.flush()
-    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-    os.execvpe("sh", ["sh", "-c", extra["shell"]], {**os.environ, "SESSION": str(session)})
-for line in extra.get("reports", []):
-    report(**line)
-sys.stderr.buffer.write(extra.get("log", "").encode())
-sys.exit(extra.get("status", 0))
+def operate(host, operation, arguments, files, extra):
+    """Returns the exit status. `extra` is the contents of OPERATION.json."""
+    with open(state / "calls", "a") as calls:
+        secrets = {name.removeprefix("secrets/"): value.hex()
+                   for name, value in files.items() if name.startswith("secrets/") and value}
+        calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
+                                "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
+    time.sleep(extra.get("seconds", 0))
+    if "builds" in files:
+        write("builds", read("builds") + files["builds"].decode())
+    match None if "status" in extra else operation:
+        case "identify":
+            report("host", record=read("record") and hashlib.sha256(read("record").encode()).hexdigest(),
+                   revision=read("revision")[3:15])
+        case "builds" | "record" | "revision" | "volumes": print(read(operation), end="")
+        case "store_revision": write("revision", files["revision"].decode())
+        case "store_record": write("record", files["record"].decode())
+        case "find_unstarted":
+            print(*(mount for mount in arguments if not read("running/" + mount.partition(":")[0])), sep="\n")
+        case "read_log": print(read("commands/log"), end="")
+        case "unlock" | "log_command":
+            for name in files.keys() & {"record", "revision"}:
+                write(name, files[name].decode())
+            write("commands/log", read("commands/log") + files.get("entry", b"").decode())
+        case "probe": probe(arguments, files)
+        case "deliver": write("release", arguments[0])
+        case "update":
+            write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
+            write(f"stopped/{arguments[1]}", "")
+        case "stop": write(f"stopped/{arguments[2]}", "yes")
+        case "run_deployed" if "--status" not in arguments: write(f"stopped/{arguments[1]}", "")
+        case "remove": (disk / "running" / arguments[2]).unlink()
+    if "shell" in extra:
+        sys.stdout.flush()
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+        os.execvpe("sh", ["sh", "-c", extra["shell"]], {**os.environ, "SESSION": str(session)})
+    for line in extra.get("reports", []):
+        report(**line)
+    sys.stderr.buffer.write(extra.get("log", "").encode())
+    return extra.get("status", 0)
+
+
+if (disk / "down").exists():
+    print(f"ssh: connect to host {sys.argv[-2]} port 22: No route to host", file=sys.stderr)
+    sys.exit(255)
+serve()
