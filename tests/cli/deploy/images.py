@@ -1,6 +1,5 @@
 """Tests how `herdc deploy` builds, records and sends images, with a fake Docker."""
 import os
-import pickle
 import re
 import shutil
 import time
@@ -24,7 +23,7 @@ class Images(Remote):
         """Removes an image and its tags from the fake engine."""
         identifier = self.ids()[image]
         for path in list((self.state / "images").iterdir()):
-            if pickle.loads(path.read_bytes()).id == identifier:
+            if path.read_text() == identifier:
                 path.unlink()
 
     def test_builds_and_records(self):

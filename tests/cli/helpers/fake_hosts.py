@@ -22,40 +22,6 @@ image web { base = tool, labels { version = "VERSION" } }
 image other { base = debian, labels { purpose = "other" } }
 service idle { image = other, on = edge, memory = 64MiB, cpus = 0.1, args = ["sleep", "infinity"] }
 """
-# Stores each image as STATE/images/ID, with a copy for each tag.
-DOCKER = """#!/usr/bin/python3
-import os, pathlib, pickle, sys
-from archives import BASE, docker_archive
-state, words = pathlib.Path(os.environ["STATE"]), sys.argv[1:]
-def path(name): return state / "images" / name.replace("/", "_")
-def load(name): return pickle.loads(path(name).read_bytes()) if path(name).exists() else sys.exit("No such image")
-def pushed(image): return state / f"pushed-{image.id}"
-def option(name): return words[words.index(name) + 1]
-def tag(image, name): path(name).write_bytes(pickle.dumps(image))
-print(*words, file=open(state / "docker.log", "a"))
-(state / "images").mkdir(exist_ok=True)
-match words:
-    case ["version", _, "{{.Server.Arch}}"]: print("amd64")
-    case ["version", *_]: print("20.10.24")
-    case ["image", "inspect", _, "{{.Id}}", name]: print(load(name).id)
-    case ["image", "inspect", _, template, *names] if template.startswith("id "):
-        for image in map(load, names):
-            print("id", image.id)
-            if pushed(image).exists(): print("digests", pushed(image).read_text())
-    case ["push", name]: pushed(load(name)).write_text(f"{name.rpartition(':')[0]}@sha256:{'d' * 64}")
-    case ["image", "inspect", *_] | ["info", *_]: pass
-    case ["tag", source, name]: tag(load(source), name)
-    case ["save", name]: sys.stdout.buffer.write(docker_archive(load(name)))
-    case ["save", "--output", file, name]: open(file, "wb").write(docker_archive(load(name), name))
-    case ["build", *_] if "BROKEN_BUILD" not in os.environ:
-        text = open(option("--file")).read()
-        parent = text.split("FROM ")[1].split()[0]
-        image = (BASE if "@" in parent else load(parent)).build(text, os.urandom(4).hex().encode())
-        tag(image, image.id), tag(image, option("--tag"))
-        open(option("--iidfile"), "w").write(image.id)
-        if "EDIT_IN_BUILD" in os.environ: open(os.environ["EDIT_IN_BUILD"], "w").write("two")
-    case _: sys.exit("failed")
-"""
 COMMIT = "These files changed and should be committed:\n"
 
 
@@ -65,8 +31,8 @@ class Remote(Case):
     def setUp(self):
         super().setUp()
         self.state = self.directory
-        for name, text in (("ssh", (ROOT / "tests/fakes/deploy_host.py").read_text()), ("docker", DOCKER),
-                           ("skopeo", SKOPEO)):
+        for name, text in (("ssh", (ROOT / "tests/fakes/deploy_host.py").read_text()),
+                           ("docker", (ROOT / "tests/fakes/docker_builder.sh").read_text()), ("skopeo", SKOPEO)):
             self.write(f"bin/{name}", text.replace('"registry.json"', repr(f"{self.state}/registry.json"))).chmod(0o755)
         (self.state / "tmp").mkdir()
         self.variables = {"PATH": f"{self.state}/bin:/usr/bin:/bin", "STATE": str(self.state),
