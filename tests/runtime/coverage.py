@@ -24,9 +24,11 @@ DEFINITION = re.compile(r"^([\w-]+)\(\) ", re.MULTILINE)
 
 
 def record(log, test_files):
-    """Runs tests, and exits if they fail. tracing.bash writes the log."""
-    log.write_text("")
-    if subprocess.run(["bats", *test_files], env={**os.environ, "RUNTIME_COVERAGE": str(log.resolve())}).returncode:
+    """Runs tests, and exits if they fail. The log joins the files that tracing.bash writes."""
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as calls:  # a background process may still be running
+        status = subprocess.run(["bats", *test_files], env={**os.environ, "RUNTIME_COVERAGE": calls}).returncode
+        log.write_text("".join(path.read_text() for path in Path(calls).iterdir()))
+    if status:
         sys.exit("the tests have failed")
 
 
