@@ -1,10 +1,12 @@
 """A secret is accepted only in fields intended for secrets, and its value never appears in any output."""
+import os
 import re
 import shutil
 import subprocess
 
 from herdc import Case, main, reference
 
+STRIDE = int(os.environ.get("STRIDE", "1"))  # tries only every Nth of the fields that take no secret
 HEAD = """\
 cluster demo { domain = "example.com", registry = "registry.example.com:5000" }
 machines ops { hosts = "ops[1..3]", address = "10.0.0.\\(host.number)" }
@@ -151,8 +153,10 @@ class Secrets(Case):
 
     def test_every_field(self):
         count = 0
-        for owner, name, kind in fields():
+        for number, (owner, name, kind) in enumerate(fields()):
             if owner in BLOCKS and BLOCKS[owner] is None and owner != "cluster":
+                continue
+            if number % STRIDE != 0 and (owner, name) not in TAKEN | TAKEN_FROM_MARATHON:
                 continue
             for secret in "sec", "mar":
                 with self.subTest(f"{owner}.{name} = {secret}"):
@@ -161,7 +165,7 @@ class Secrets(Case):
                     takes = TAKEN if secret == "sec" else TAKEN_FROM_MARATHON
                     self.assert_code(result, 0 if (owner, name) in takes else 1)
                     count += 1
-        self.assertGreater(count, 200)
+        self.assertGreater(count, 200 // STRIDE)
 
     def test_every_operator_and_function(self):
         for expression in EXPRESSIONS:
