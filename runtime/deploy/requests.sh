@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The server of a session, which loads the runtime once and runs each request in a fork. remote/scripts/session.pl
 # starts it, and describes its input and its output.
-import common/capture common/paths common/project common/this_host docker/client host/facts
+import common/capture common/paths common/project common/session_cache common/this_host host/facts
 
 readonly session_directory=${generated_directory%/*}
 
@@ -15,7 +15,7 @@ serve_requests() {
   local handler=$1
   trap '' PIPE HUP
   exec {status_fd}>&1
-  share_docker_settings "$session_directory"
+  use_session_cache "$session_directory"
   # A release without services lacks these, even if it has runtime/service.sh to retire a host.
   if [[ -e $generated_directory/runtime/job.sh && -e $generated_directory/runtime/prepare.sh ]]; then
     import job/main prepare/main service/main

@@ -1,11 +1,10 @@
 # shellcheck shell=bash
 # Calling the Docker client.
-import common/messages common/paths
+import common/messages common/paths common/session_cache
 
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
 engine_pid=''                  # the process of dockerd that they describe, if it is known
-settings_directory=''          # where the forks of a session leave those results for each other
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
@@ -67,9 +66,6 @@ wait_for_docker() {
   return 1
 }
 
-# share_docker_settings DIRECTORY: the directory must be private, and last no longer than the session.
-share_docker_settings() { settings_directory=$1; }
-
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
 docker_setting() {
@@ -88,16 +84,16 @@ docker_setting() {
 
 # read_docker_setting FIELD: does the same without the table. Forks share the fields that only a restart can change.
 read_docker_setting() {
-  local field=$1 file=''
-  if [[ -n $settings_directory && -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
-    file=$settings_directory/docker.$engine_pid.$field
+  local field=$1 key=''
+  if [[ -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
+    key=docker.$engine_pid.$field
   fi
-  if [[ -s $file ]] && IFS= read -r REPLY <"$file"; then
+  if [[ -n $key ]] && find_cached "$key"; then
     return 0
   fi
   REPLY=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
-  if [[ -n $file && -n $REPLY ]]; then # some clients print nothing and succeed if dockerd is not ready
-    echo "$REPLY" 2>/dev/null >"$file" || true
+  if [[ -n $key && -n $REPLY ]]; then # some clients print nothing and succeed if dockerd is not ready
+    set_cached "$key" "$REPLY"
   fi
 }
 

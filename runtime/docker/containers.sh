@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The table of this host's containers. One `docker ps` lists them, and one `docker container inspect` adds the details
 # of any number of them. The functions that change a container keep the table up to date.
-import common/paths docker/client
+import common/paths common/session_cache docker/client
 
 container_ids=()               # all containers, the newest first
 declare -gA container_named=() # the ID of each name
@@ -245,6 +245,7 @@ disable_restart() {
 rename_container() {
   local name=$1 new_name=$2
   local id=${container_named[$name]-}
+  set_cached "process.$name" '' # see processes.sh
   docker_quiet rename "$name" "$new_name" || return 1
   container_named[$name]=''
   container_named[$new_name]=$id

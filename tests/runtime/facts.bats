@@ -77,7 +77,7 @@ END
 
 @test "forks share Docker's data directory until dockerd restarts, but no setting that a reload changes" {
   docker fake info DockerRootDir /data/docker
-  run_bash docker/client 'share_docker_settings "$FAKE"
+  run_bash docker/client 'use_session_cache "$FAKE"
     for pid in 7 7 8; do
       echo "$pid" >"$dockerd_pid_file"
       (docker_setting DockerRootDir && docker_setting LiveRestoreEnabled)

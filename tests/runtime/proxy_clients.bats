@@ -111,6 +111,14 @@ END
   assert_status 1
 }
 
+@test "the forks of a session share the process of a container, until that is renamed" {
+  run_bash docker/processes 'use_session_cache "$FAKE"; (find_main_process lb); (find_main_process lb; echo "$REPLY")'
+  assert_equal "$HERD_ROOT/proc/77 1" "$stdout $(calls 'docker *' | wc -l)"
+
+  run_bash docker/processes 'use_session_cache "$FAKE"; (rename_container lb other); find_main_process lb'
+  assert_status 1
+}
+
 check_response() { # RESPONSE STATUS
   printf %b "$1" >"$FAKE/response"
   run_bash proxy/checks 'passes_checks lb "$@"' "127.0.0.1:$port /up?a=b shop.test 200-299,404"
