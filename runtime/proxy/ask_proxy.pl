@@ -4,11 +4,13 @@
 #
 # SOCKET is a relative path below ROOT, the root directory of a container. The container could replace any part of it
 # with a link to a socket of the host, such as Docker's. So this follows no link, like host/read_volume_file.pl, and
-# connects to the very entry that it has examined. Source: open(2) and proc(5).
+# connects to the very entry that it has examined. Source: open(2), proc(5) and unix(7).
+#
+# SOCKET_CONSTANTS has this platform's AF_UNIX, SOCK_STREAM and SHUT_WR. Loading them would triple the time of a call.
 use strict;
 use Fcntl qw(O_NOFOLLOW);
-use Socket qw(AF_UNIX SHUT_WR SOCK_STREAM pack_sockaddr_un);
 
+my ($AF_UNIX, $SOCK_STREAM, $SHUT_WR) = split ' ', $ENV{SOCKET_CONSTANTS};
 my $O_PATH = 010000000;
 my $over_limit = 124;
 my $max_line_bytes = 7000; # a line of commands must fit into HAProxy's buffer
@@ -34,10 +36,10 @@ while (@commands) {
   my $line = shift @commands;
   $line .= ';' . shift @commands while @commands && length($line) + length($commands[0]) < $max_line_bytes;
 
-  socket(my $connection, AF_UNIX, SOCK_STREAM, 0) or exit 1;
-  connect($connection, pack_sockaddr_un(path_of($entry))) or exit 1;
+  socket(my $connection, $AF_UNIX, $SOCK_STREAM, 0) or exit 1;
+  connect($connection, pack('S Z*', $AF_UNIX, path_of($entry))) or exit 1;
   defined syswrite($connection, "$line\n") or exit 1;
-  shutdown($connection, SHUT_WR);
+  shutdown($connection, $SHUT_WR);
   while (1) {
     my $count = sysread($connection, $response, 1 << 16, length $response);
     defined $count or exit 1;

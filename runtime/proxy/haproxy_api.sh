@@ -2,11 +2,13 @@
 # HAProxy's runtime API. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
 #
 # Each request costs one process, so a caller sends its commands together. routes.sh defines PROXY and SERVER.
-import common/this_host common/untrusted docker/answers docker/processes
+import common/session_cache common/this_host common/untrusted docker/answers docker/processes
 
 socket_directory=run/haproxy # in the container; stdlib/haproxy/start.sh creates the sockets
 readonly answer_seconds=10
 readonly max_old_workers=16
+
+socket_constants='' # see ask_proxy.pl
 
 # The patterns of a line of `show stat`, which starts with the names of a backend and a server, and of a RECORD, which
 # is a line of `show servers state`.
@@ -25,8 +27,19 @@ declare -gA server_record=()
 ask_proxy() {
   local proxy=$1 socket=$socket_directory/$2.sock program
   program=${runtime_files['proxy/ask_proxy.pl']}
-  find_main_process "$proxy" || return 1
-  REPLY=$(LC_ALL=C perl -e "$program" -- "$REPLY/root" "$socket" "$answer_seconds" "$max_answer_bytes" "${@:3}")
+  read_socket_constants && find_main_process "$proxy" || return 1
+  REPLY=$(SOCKET_CONSTANTS=$socket_constants LC_ALL=C perl -e "$program" -- \
+    "$REPLY/root" "$socket" "$answer_seconds" "$max_answer_bytes" "${@:3}")
+}
+
+# Sets `socket_constants`. Perl is asked once in a session.
+read_socket_constants() {
+  [[ -z $socket_constants ]] || return 0
+  if ! find_cached socket-constants; then
+    REPLY=$(LC_ALL=C perl -MSocket -e 'print join " ", AF_UNIX, SOCK_STREAM, SHUT_WR') || return 1
+    set_cached socket-constants "$REPLY"
+  fi
+  socket_constants=$REPLY
 }
 
 # is_proxy_up PROXY: tests whether its container is running.

@@ -43,6 +43,9 @@ perl() {
   if [[ $2 == '# send_checks.pl '* ]]; then # the servers answer the host as they answer the proxy
     nsenter "--net=$HERD_ROOT/proc/77/ns/net" perl "$@"
     return
+  elif [[ $1 == -MSocket ]]; then
+    echo unused
+    return
   elif [[ $2 != '# ask_proxy.pl '* ]]; then
     command perl "$@"
     return

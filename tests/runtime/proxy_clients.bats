@@ -111,6 +111,14 @@ END
   assert_status 1
 }
 
+@test "Perl loads its module for sockets once in a session" {
+  serve "$ADMIN_SOCKET" 'print "1\n"'
+  stub perl 'real perl "$@"'
+  run_bash proxy/haproxy_api 'use_session_cache "$FAKE"
+    for _ in 1 2; do (ask_proxy lb admin 1 show && echo "$REPLY"); done'
+  assert_equal $'1\n1 1' "$stdout $(calls 'perl -MSocket *' | wc -l)"
+}
+
 @test "the forks of a session share the process of a container, until that is renamed" {
   run_bash docker/processes 'use_session_cache "$FAKE"; (find_main_process lb); (find_main_process lb; echo "$REPLY")'
   assert_equal "$HERD_ROOT/proc/77 1" "$stdout $(calls 'docker *' | wc -l)"
