@@ -21,8 +21,11 @@ log_docker_errors() {
   fi
 }
 
-# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
-docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
+# print_engine_field FIELD: prints a field of `docker version`, after any warnings and errors. The timeout catches a hung
+# dockerd, which accepts connections but never responds.
+print_engine_field() { timeout 20 docker version --format "{{.Server.$1}}" 2>&1 </dev/null; }
+
+docker_version() { print_engine_field Version; }
 
 has_docker_client() { command -v docker >/dev/null; }
 
@@ -44,13 +47,20 @@ die_without_docker() {
 # Saves require_docker its call.
 note_docker_response() { docker_has_responded=yes; }
 
+# require_engine_field FIELD: returns a field of `docker version` in REPLY. Exits unless the engine responds.
+require_engine_field() {
+  local output
+  require_docker_client
+  output=$(print_engine_field "$1") || die_without_docker "${output#$'\n'}" # the template prints an empty line
+  docker_has_responded=yes
+  REPLY=${output##*$'\n'}
+}
+
 # Exits unless the engine responds.
 require_docker() {
-  local output
+  local REPLY
   [[ -z $docker_has_responded ]] || return 0
-  require_docker_client
-  output=$(docker_version) || die_without_docker "${output#$'\n'}" # the template prints an empty line
-  docker_has_responded=yes
+  require_engine_field Version
 }
 
 # Waits for an engine that is restarting. Fails after a minute.

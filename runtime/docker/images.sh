@@ -39,6 +39,21 @@ inspect_images() {
   done <<<"$details"
 }
 
+# expect_images NAME...: looks up several images with one call, as they usually all exist. Otherwise image_id_of asks
+# for each one later. Ignores an empty NAME.
+expect_images() {
+  local name
+  local -a unknown=()
+  for name in "$@"; do
+    if [[ -n $name && -z ${image_named[$name]-} ]]; then
+      unknown+=("$name")
+    fi
+  done
+  if ((${#unknown[@]} > 1)); then
+    inspect_images "${unknown[@]}" || true
+  fi
+}
+
 # image_id_of NAME: returns the engine's ID of an image in REPLY. Fails if there is no such image, and exits if Docker
 # does not respond.
 image_id_of() {

@@ -56,10 +56,7 @@ locate_builds() {
     expected+=("${reference_of[$name]}" "$REPLY")
   done
 
-  # Usually all tags still exist, and one call finds them and their images. Otherwise each is looked up when needed.
-  if ((${#expected[@]} > 0)); then
-    inspect_images "${expected[@]}" || true
-  fi
+  expect_images "${expected[@]}" # this finds their IDs too
   for key in "${keys[@]}"; do
     if find_local_image "${reference_of[${key%@*}]}" "${built_id[$key]}" "${built_digest[$key]-}"; then
       built_engine_id[$key]=$REPLY

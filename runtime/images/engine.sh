@@ -7,9 +7,8 @@ architecture_tag=''     # the end of a tag that is specific to it: `-arm64`, or 
 has_containerd_store='' # see docker/images.sh
 
 connect_to_engine() {
-  require_docker
-  engine_architecture=$(docker version --format '{{.Server.Arch}}') ||
-    die "$could_not_run" "cannot determine the architecture of the Docker engine"
+  require_engine_field Arch
+  engine_architecture=$REPLY
   if [[ $engine_architecture != amd64 ]]; then
     architecture_tag=-$engine_architecture
   fi

@@ -70,6 +70,7 @@ find_built_image() {
       fi
     fi
   fi
+  expect_images "$(<"$work/id")" "$selected_reference"
   find_local_image "$(<"$work/id")"
 }
 

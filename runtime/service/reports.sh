@@ -31,7 +31,11 @@ report_missing_images() {
 }
 
 # note_missing_image REFERENCE ID DIGEST ARCHITECTURE
-note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
+note_missing_image() {
+  if [[ -n $lacks_image && $1 == "$image" ]] || ! find_local_image "$@"; then
+    missing_images+=("$1")
+  fi
+}
 
 # print_service_report ACTION: prints the line, with the members that have been added so far.
 print_service_report() {

@@ -5,6 +5,7 @@ import docker/fetch docker/images service/container/definition service/container
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
 image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
+lacks_image=''  # `yes` if `look` has not found it
 
 # find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
 # makes it available, and `plan` logs how. `look` tolerates a missing image.
@@ -15,13 +16,14 @@ find_service_image() {
     require_recorded_builds
   fi
   if [[ $how == fetch ]]; then
-    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+    expect_images "$image" "$recorded_id"
+    image_id_of "$image" || true
   fi
 
   case $how in
     fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
     plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
-    look) find_local_image "${wanted[@]}" || REPLY='' ;;
+    look) find_local_image "${wanted[@]}" || REPLY='' lacks_image=yes ;;
   esac
   image_id=${REPLY:-$recorded_id}
   image_to_run=$image
