@@ -72,6 +72,15 @@ assert_call_count() { assert_equal "$1: $2" "$1: $(calls "$1" | wc -l)"; }
   assert_report_has service api '"health":"healthy"'
 }
 
+@test "the set-up, the services and the host are examined at once, and reported in this order" {
+  mkfifo "$FAKE"/{ops,web}
+  # Both scripts wait for the check of the host's memory.
+  write_file "$GENERATED/wait.sh" 'read -r -t 20 <>"$FAKE/${*: -1}" && echo "{\"met\":\"${*: -1}\"}"'
+  stub dmesg 'real timeout 20 tee "$FAKE"/{ops,web} <<<""'
+  probe --checks 'setup:ops=wait.sh ops' 'service:web=wait.sh web'
+  assert_output $'{"met":"ops"}\n{"met":"web"}\n{"kind":"container"'
+}
+
 @test "a script that fails is reported, without its secrets, and the others still run" {
   local kind entries=()
   write_file "$WORK/secrets/key" hunter2
@@ -111,13 +120,13 @@ assert_call_count() { assert_equal "$1: $2" "$1: $(calls "$1" | wc -l)"; }
   write_file "$RELEASES/launched-old"
   write_file "$GENERATED/say.sh" 'echo "{\"said\":\"$2\"}"'
   write_file "$GENERATED/prepare.sh" 'echo "{\"needs_docker\":true}"'
+  fail_docker 'ps *'
   probe setup:ops=prepare.sh {service:web,members:web,launcher:new}'=say.sh no' 'launcher:old=say.sh old' \
     'agent:pool=say.sh agent'
   assert_output '"said":"old"' '"said":"agent"'
   refute_output '"said":"no"'
   refute_output '"kind":"container"'
 
-  fail_docker 'ps *'
   probe
   assert_status 0
   assert_report_has container docker 'out of luck'
