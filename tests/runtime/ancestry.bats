@@ -44,6 +44,15 @@ setup() {
   deploy bob # the host that was down still has the replaced revision
 }
 
+@test "the verdict alone is the same, and describes no checkout" {
+  commit alice app/code second
+  deploy alice
+  refused bob --verdict-only
+  commit alice app/code third
+  check alice --verdict-only
+  [[ $status == 0 && -z $output && ! -e call/revision ]]
+}
+
 @test "only a branch that had the commit may rewrite it, and it may not go back" {
   commit alice app/code second
   deploy alice

@@ -290,7 +290,8 @@ class DeployCommand {
     return check(logins_.verify(secrets_));
   }
 
-  bool check_ancestry(const deploy::Ancestry& ancestry) {
+  bool check_ancestry(deploy::Ancestry ancestry) {
+    ancestry.needs_only_verdict = true;
     const auto hosts = remote_.hosts();
     const deploy::EventSink ignore = [](const Event&) {};  // the second check prints the warnings
     deploy::KnownHosts known(hosts, identities_, ignore);

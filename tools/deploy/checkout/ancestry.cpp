@@ -33,6 +33,7 @@ Words ancestry_command(const Ancestry& ancestry, const std::string& directory) {
   if (!ancestry.is_checked) words.emplace_back("--no-check");
   if (ancestry.restored) words.push_back("--restores=" + *ancestry.restored);
   if (ancestry.is_dry_run) words.emplace_back("--dry-run");
+  if (ancestry.needs_only_verdict) words.emplace_back("--verdict-only");
   words.emplace_back("--");
   return words;
 }

@@ -16,6 +16,7 @@ struct Ancestry {
   Words replaced = {};                       ///< --replace
   std::optional<std::string> restored = {};  ///< in a rollback, the commit that is deployed, or ""
   bool is_dry_run = false;
+  bool needs_only_verdict = false;  ///< leaves the `NextRevision` empty, which saves most of the time
 };
 
 /// Describes the project at `root`, whose `snapshot` has been compiled to `model`.
