@@ -2,7 +2,8 @@
 # Making the selected image available in the engine: an up-to-date build is reused or fetched, and otherwise the image
 # is built. Builds are looked up by ID only, because any user of the engine can move a tag.
 import common/messages docker/fetch docker/images docker/receive
-import images/built images/catalog images/checkout images/engine images/options images/progress images/run_builder
+import images/built images/catalog images/checkout images/engine images/options images/permission images/progress
+import images/run_builder
 
 # The results of provide_image. In a dry run, the IDs may be empty.
 provided_id=''        # the digest of the image's configuration, as in herd.lock
@@ -59,6 +60,7 @@ provide_locked_build() {
   if [[ -n $is_dry_build ]]; then
     get_image=plan_image
   fi
+  await_permission || exit "$could_not_run"
   report_build_step "$selected_name" fetch
   "$get_image" "$selected_reference" "$locked_id" "$locked_digest" "$engine_architecture" ||
     die "$failed" "the build of $selected_name that herd.lock records is not available;" \

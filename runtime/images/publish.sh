@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Passing the selected image on to the hosts, through the registry or in a bundle.
 import common/files common/lists common/messages docker/bundles docker/client docker/fetch docker/images
-import images/built images/catalog images/engine images/options images/progress
+import images/built images/catalog images/engine images/options images/permission images/progress
 
 readonly kept_bundles=5 # for each image and architecture
 
@@ -21,6 +21,7 @@ is_unpublished() {
 push_image() {
   local engine_id=$1 build_tag=$2 plain=$selected_reference$architecture_tag name
   local -a names=("$build_tag")
+  await_permission || exit "$could_not_run"
   report_build_step "$selected_name" push
   if [[ -n $is_dry_build ]]; then
     log "push ($plain)" # the ID in BUILD_TAG may not be known yet

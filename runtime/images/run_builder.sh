@@ -5,7 +5,8 @@
 # which receives the ID of the image.
 import common/capture common/lists common/logins common/messages common/project
 import docker/answers docker/client docker/fetch docker/images
-import images/builders images/cache images/catalog images/checkout images/engine images/options images/secrets
+import images/builders images/cache images/catalog images/checkout images/engine images/options images/permission
+import images/secrets
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
 # is on an image that this script has not built.
@@ -31,6 +32,7 @@ run_builder() {
   if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
     arguments+=(--iidfile "$work/id")
   fi
+  await_permission || return
   pass_build_secrets arguments
   arguments+=(--file "$work/Dockerfile")
 

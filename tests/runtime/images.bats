@@ -151,6 +151,22 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   assert_file "$FAKE/hashed" context
 }
 
+@test "nothing is built or pushed without the permission of a caller that has announced one" {
+  local build='export HERD_AWAIT_PERMISSION=yes; printf "$1" | bash "$GENERATED/images/build.sh" "${@:2}"'
+  declare_image app
+  run_bash common/messages "$build" ''
+  assert_status 1
+  refute_called 'docker build *'
+
+  run_bash common/messages "$build" '\n'
+  assert_status 0
+  run_bash common/messages "$build" '' --push
+  assert_status 2
+  refute_called 'docker push *'
+  run_bash common/messages "$build" '\n' --push
+  assert_called 'docker push *'
+}
+
 @test "in the containerd store, the metadata of buildx saves an export" {
   declare_image app
   docker fake info ClientVersion 28.5.2

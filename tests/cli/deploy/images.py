@@ -148,8 +148,17 @@ class Images(Remote):
     def test_hosts_are_checked_before_the_build(self):
         self.version("1")
         self.answer("identify", status=255)
-        self.deploy(code=1)
-        self.assertEqual(self.docker(), [])
+        result = self.deploy(code=1)
+        self.assertEqual({line.split()[0] for line in self.docker()} - {"version", "info", "image"}, set())
+        self.assertNotRegex(result.out + result.err, "Build|not built")
+
+    def test_a_build_is_prepared_while_the_hosts_are_checked(self):
+        self.version("1")
+        self.answer("identify", shell="""
+            timeout 20 sh -c 'until grep -q ^info "$STATE/docker.log"; do sleep 0.02; done' &&
+            ! grep -q ^build "$STATE/docker.log"
+            """)
+        self.assertRegex(self.deploy().out, r"^Connect to 3 hosts\n(  .*\n)*Build 3 images")
 
     def test_host_receives_only_its_own_images(self):
         self.version("1")

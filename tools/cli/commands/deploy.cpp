@@ -111,11 +111,22 @@ class DeployCommand {
     auto sources = deploy::needed_secrets(remote_.scope());
     const bool may_build = !checkout_.outdated_images().empty() || checkout_.settings().signers.has_value();
     if (may_build) sources.merge(logins_.password_sources());
-    // This precedes the build, which may take minutes.
-    if (!reach_hosts(sources)) return stop(exit_findings);
-    if ((may_build || has_logins()) && !log_in(own_ancestry())) return stop(exit_findings);
+    if (!read_secrets(sources) || !check(remote_.accept_host_keys())) return stop(exit_findings);
 
-    int status = provide_files_and_images() ? roll_out(entry, own_ancestry()) : stop(exit_fatal);
+    // A build may take minutes, so it waits for this. Only its preparation runs meanwhile.
+    std::optional<bool> is_connected;
+    const auto connect = [&] {
+      if (!is_connected) {
+        is_connected = identify_hosts() && (!(may_build || has_logins()) || log_in(own_ancestry()));
+      }
+      return *is_connected;
+    };
+    const bool begins_with_build = may_build && !options_.dry_run && !checkout_.settings().signers;
+    if (!begins_with_build && !connect()) return stop(exit_findings);
+
+    int status = provide_files_and_images(connect) && connect()
+                     ? roll_out(entry, own_ancestry())
+                     : stop(is_connected.value_or(true) ? exit_fatal : exit_findings);
     if (status == exit_success && reinstallation_) status = reinstall();
     return discard_unused_builds(status);
   }
@@ -141,8 +152,12 @@ class DeployCommand {
     }
     auto ancestry = with_options(restoration.ancestry);
     ancestry.restored = restoration.entry.commit;
-    if (!reach_hosts(sources) || (has_logins() && !log_in(ancestry))) return stop(exit_findings);
-    return provide_outdated_images() ? roll_out(restoration.entry, ancestry) : stop(exit_fatal);
+    if (!read_secrets(sources) || !check(remote_.accept_host_keys()) || !identify_hosts() ||
+        (has_logins() && !log_in(ancestry))) {
+      return stop(exit_findings);
+    }
+    const auto is_connected = [] { return true; };
+    return provide_outdated_images(is_connected) ? roll_out(restoration.entry, ancestry) : stop(exit_fatal);
   }
 
  private:
@@ -191,12 +206,14 @@ class DeployCommand {
     return remote::resolve_secrets(sources, checkout_.settings().secrets, environment_);
   }
 
-  /// Reads the secrets from their `sources`, and identifies the hosts.
-  bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+  bool read_secrets(const std::map<std::string, deploy::Deployment::Secret>& sources) {
     auto secrets = resolve(sources);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
-    if (!check(remote_.accept_host_keys())) return false;
+    return true;
+  }
+
+  bool identify_hosts() {
     // Which host has lost the data is known only from the record on the others. The planner then
     // refuses to continue without any other host.
     auto identities =
@@ -215,16 +232,16 @@ class DeployCommand {
                "removed spelling, first take its step from the section \"Upgrading\" of the changelog.");
   }
 
-  bool provide_files_and_images() {
+  bool provide_files_and_images(const std::function<bool()>& connect) {
     if (!checkout_.generate()) return false;
     builds_.open();
     return builds_.use_signed_builds() && builds_.use_shared_builds() && builds_.forget_lost_builds() &&
-           provide_outdated_images();
+           provide_outdated_images(connect);
   }
 
-  bool provide_outdated_images() {
+  bool provide_outdated_images(const std::function<bool()>& connect) {
     return options_.dry_run ? checkout_.preview_builds()
-                            : checkout_.outdated_images().empty() || build_images();
+                            : checkout_.outdated_images().empty() || build_images(connect);
   }
 
   /// A build that has not gone into service would only cause a commit of its own. A complete deployment also
@@ -248,11 +265,12 @@ class DeployCommand {
     return others || fail(others.failure().message);
   }
 
-  bool build_images() {
+  bool build_images(const std::function<bool()>& connect) {
     deploy::BuildRequest request{.network = options_.remote.build_network,
                                  .signing_key = options_.remote.signing_key,
                                  .identities = ssh_identities(options_, environment_),
-                                 .ask = [this](const auto& question) { return confirm(question); }};
+                                 .ask = [this](const auto& question) { return confirm(question); },
+                                 .connect = connect};
     if (const auto& patterns = options_.remote.build_hosts; !patterns.empty()) {
       const auto hosts = remote_.find_hosts(patterns, "--build-host");
       if (!hosts) return fail(hosts.failure().message);

@@ -271,9 +271,16 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   if (builds.empty()) return true;
 
   const auto hosts = hosts_();
-  Wait wait(emit_, "", "waiting for the Docker engine of this machine");
-  const auto host = choose_builder(hosts.scope, architecture, request.build_hosts, environment_);
-  wait.set_activity("");
+  const auto choose = [&] {
+    const Wait wait(emit_, "", "waiting for the Docker engine of this machine");
+    return choose_builder(hosts.scope, architecture, request.build_hosts, environment_);
+  };
+  auto host = choose();
+  const bool is_local = host && host->empty();
+  const auto parents = parents_of(builds);
+  const bool needs_others = !is_local || !parents.empty();  // a parent may be on a host or in the registry
+  if (needs_others && !request.connect()) return false;
+  if (!is_local) host = choose();  // among the hosts that have answered
   if (!host) return check(host.failure());
   const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
                                  host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
@@ -283,14 +290,20 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
 
   if (!admit_parents(builds, hosts)) return false;
 
-  emit_(Event::phase(title));
+  const std::function<bool()> begin = [&] {
+    if (!request.connect()) return false;
+    emit_(Event::phase(title));
+    return true;
+  };
+  if (needs_others && !begin()) return false;
   const auto project = no_contexts_ ? no_contexts_->path() : checkout_.project().root;
   const ImageBuild build{.directory = checkout_.build_directory(),
                          .options = build_options(project, hosts.scope.cluster, request),
                          .secrets = request.secrets,
                          .host = *host,
-                         .parents = parents_of(builds),
-                         .suppliers = suppliers_};
+                         .parents = parents,
+                         .suppliers = suppliers_,
+                         .permit = needs_others ? nullptr : begin};
   return build_images(cluster(), &hosts, build, emit_);
 }
 

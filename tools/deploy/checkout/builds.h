@@ -17,6 +17,9 @@ struct BuildRequest {
   Words identities = {};
   /// Asks the user whether to build on a host.
   std::function<bool(const std::string& question)> ask = {};
+  /// Checks the hosts and logs in to the registries, unless that has been done. Returns false after an error
+  /// event. Only the preparation of a build on this machine does not wait for it.
+  std::function<bool()> connect = {};
 };
 
 /// What a rollback knows about the builds of the version that it restores.

@@ -58,6 +58,7 @@ Result<Words> write_build_environment(const Hosts* hosts, const ImageBuild& buil
   remote::Files files;
   for (const auto& [name, value] : build.secrets) files[join_path(in_memory, name)] = {value};
   Words variables = {"HERD_CALLER=herdc", "HERD_SECRETS=" + in_memory};
+  variables.push_back(std::string("HERD_AWAIT_PERMISSION=") + (build.permit ? "yes" : ""));
   if (!build.host.empty()) {
     // For such a DOCKER_HOST, the client starts the first `ssh` on its PATH and talks to the engine through
     // it. The directory in memory may not allow programs.
@@ -141,6 +142,28 @@ std::map<std::string, Deployment::Image> own_images(const std::vector<const Depl
   return own;
 }
 
+/// The answer of `ImageBuild::permit`, which is asked when it is first needed.
+class Permission {
+ public:
+  explicit Permission(const ImageBuild& build) : permit_(build.permit) {}
+
+  bool is_granted() {
+    if (!is_granted_) is_granted_ = !permit_ || permit_();
+    return *is_granted_;
+  }
+
+  /// Returns the input of the script, which is read as soon as that has started.
+  ByteStream as_input() {
+    return [this, is_first = true]() mutable -> Result<std::string_view> {
+      return std::string_view(std::exchange(is_first, false) && permit_ && is_granted() ? "\n" : "");
+    };
+  }
+
+ private:
+  const std::function<bool()>& permit_;
+  std::optional<bool> is_granted_;
+};
+
 /// Sends one image to a host.
 class ImageSender {
  public:
@@ -196,7 +219,9 @@ bool build_images(const pipeline::Cluster& cluster, const Hosts* hosts, const Im
   std::string image;  // the one that is being built
   std::deque<std::string> log;
   std::optional<BuildWait> wait;
+  Permission permission(build);
   const auto on_line = [&](bool is_stderr, std::string_view line) {
+    if (!permission.is_granted()) return;
     if (const auto report = is_stderr ? Failure{} : json::parse(line)) {
       image = report->text_at("resource");
       const auto action = report->text_at("action");
@@ -228,8 +253,10 @@ bool build_images(const pipeline::Cluster& cluster, const Hosts* hosts, const Im
                           {"bash", copy.path() + "/images/build.sh", "--json"},
                           build.options,
                           build.host.empty() ? Words{} : Words{"--builder=docker", "--bundle"}}),
+         .input = {permission.as_input()},
          .on_line = on_line});
     wait.reset();
+    if (!permission.is_granted()) return false;
     // This follows a failure too, so that the finished images are reused.
     status = copy_builds(copy.path(), build.directory);
     if (result.exit_code == platform::interrupted_status) {

@@ -21,6 +21,10 @@ struct ImageBuild {
   /// The recorded images that the new ones are built on. Those that the engine lacks are loaded into it.
   std::vector<Deployment::Image> parents;
   ImageSuppliers suppliers;
+  /// If set, is called once while the script prepares the builds. The script builds, fetches and pushes
+  /// nothing unless it returns true, and its progress is reported only then. See
+  /// runtime/images/permission.sh.
+  std::function<bool()> permit = {};
 };
 
 /// Runs a build, and reports its progress. Installs Docker on its host if that has none, and saves the images
