@@ -49,7 +49,8 @@ class Remote {
   Status accept_host_keys();
   remote::SshTransport& transport() { return *transport_; }
   deploy::Hosts hosts(remote::Secrets secrets = {}) {
-    return {scope_, *tree_, settings_, *transport_, std::move(secrets)};
+    host_script_ = deploy::pack_host_script(*tree_, host_script_);
+    return {scope_, *tree_, settings_, *transport_, std::move(secrets), host_script_};
   }
 
   /// Asks a question whose default answer is no.
@@ -75,6 +76,7 @@ class Remote {
   const RemoteOptions& options_;
   Environment& environment_;
   const artifact::Tree* tree_ = nullptr;
+  deploy::HostScript host_script_;  ///< that of the last call of `hosts`
   deploy::Deployment cluster_;
   deploy::Scope scope_{cluster_, {}};
   deploy::Settings settings_;

@@ -14,6 +14,8 @@ namespace herdc::remote {
 struct File {
   std::string bytes;
   bool is_executable = false;
+
+  bool operator==(const File&) const = default;
 };
 /// Files by their relative path.
 using Files = std::map<std::string, File>;

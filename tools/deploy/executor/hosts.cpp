@@ -12,17 +12,6 @@
 namespace herdc::deploy {
 namespace {
 
-/// Returns the host script and the runtime, below tree/.
-remote::Files host_script_files(const artifact::Tree& tree) {
-  remote::Files files;
-  for (const auto& [path, file] : tree.artifacts) {
-    if (path == backend::host_script || path.starts_with("runtime/")) {
-      files["tree/" + path] = {file.bytes, file.executable};
-    }
-  }
-  return files;
-}
-
 std::string describe_owner() {
   const auto self = platform::this_process();
   const auto since = replace_all(platform::utc_now().substr(0, 19), "T", " ") + " UTC";
@@ -40,13 +29,24 @@ Words concat(std::initializer_list<Words> lists) {
   return all;
 }
 
+HostScript pack_host_script(const artifact::Tree& tree, const HostScript& earlier) {
+  remote::Files files;
+  for (const auto& [path, file] : tree.artifacts) {
+    if (path == backend::host_script || path.starts_with("runtime/")) {
+      files["tree/" + path] = {file.bytes, file.executable};
+    }
+  }
+  if (earlier != nullptr && earlier->files == files) return earlier;
+  return std::make_shared<remote::SharedFiles>(std::move(files));
+}
+
 Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings,
-             remote::Transport& transport, remote::Secrets secrets)
+             remote::Transport& transport, remote::Secrets secrets, HostScript script)
     : scope(scope),
       settings(settings),
       lock_owner(describe_owner()),
       tree_(tree),
-      host_script_(std::make_shared<remote::SharedFiles>(host_script_files(tree))),
+      host_script_(script != nullptr ? std::move(script) : pack_host_script(tree)),
       transport_(transport),
       secrets_(std::move(secrets)),
       token_(platform::random_hex(32)) {

@@ -27,12 +27,19 @@ struct Settings {
   EventSink on_wait = [](const Event&) {};              ///< receives the events of each `Wait` for a host
 };
 
+/// The host script and the runtime, below tree/.
+using HostScript = std::shared_ptr<const remote::SharedFiles>;
+
+/// Compresses those files of `tree`, or returns `earlier` if that has the same ones.
+HostScript pack_host_script(const artifact::Tree& tree, const HostScript& earlier = nullptr);
+
 /// The hosts of one command, and the files and secrets that each may receive. `HostClient` calls their
 /// operations. Several threads may use it at once.
 class Hosts {
  public:
+  /// `script` is the result of `pack_host_script(tree)`, if the caller has it.
   Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings,
-        remote::Transport& transport, remote::Secrets secrets = {});
+        remote::Transport& transport, remote::Secrets secrets = {}, HostScript script = nullptr);
 
   /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
   Hosts(const Hosts& other, const Scope& scope);
@@ -108,7 +115,7 @@ class Hosts {
 
  private:
   const artifact::Tree& tree_;
-  const std::shared_ptr<const remote::SharedFiles> host_script_;
+  const HostScript host_script_;
   remote::Transport& transport_;
   const remote::Secrets secrets_;
   const std::string token_;  ///< random; identifies this run as the holder of the locks
