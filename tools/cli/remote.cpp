@@ -13,6 +13,7 @@
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/streams.h"
+#include "compiler/support/platform/summary_cache.h"
 #include "tools/deploy/checkout/checkout.h"
 
 namespace herdc::cli {
@@ -323,6 +324,10 @@ class RemoteProject {
   int run(bool needs_builds, const RemoteCommand& command) {
     project_ = open_project(options_.file, environment_);
     if (!project_) return exit_fatal;
+    if (needs_builds) {  // they are compared with the build contexts
+      project_->files =
+          platform::with_summary_cache(std::move(project_->files), project_->root, environment_);
+    }
     Wait wait(remote_.emit, "", "compiling the project");
     run_ = compile_project(*project_, options_, environment_);
     wait.set_activity("");

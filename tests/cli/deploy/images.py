@@ -81,11 +81,11 @@ class Images(Remote):
         self.deploy()
         self.assertNotEqual(self.ids()["web"], first)
 
-    def hashed_bytes(self, name):
-        """Deploys, and returns the bytes that herdc and sha256sum have read of the files with this name."""
+    def hashed_bytes(self, name, command=("deploy", "--yes")):
+        """Runs a command, and returns the bytes that herdc and sha256sum have read of the files with this name."""
         trace = self.state / "trace"
         shell = f'strace -f -y -Y -s 0 -e trace=read,pread64 -e status=successful -o "{trace}" "$@"'
-        self.deploy(shell=shell, ASAN_OPTIONS="detect_leaks=0", XDG_CACHE_HOME=f"{self.state}/cache")
+        self.run_command(*command, shell=shell, ASAN_OPTIONS="detect_leaks=0", XDG_CACHE_HOME=f"{self.state}/cache")
         reads = re.findall(rf"<(?:herdc|sha256sum)> \w+\(\d+<[^>]*/{name}>.* = (\d+)$", trace.read_text(), re.MULTILINE)
         return sum(map(int, reads))
 
@@ -99,6 +99,7 @@ class Images(Remote):
 
         time.sleep(max(0, (self.directory / "web/large").stat().st_ctime + 2.1 - time.time()))
         self.deploy(XDG_CACHE_HOME=f"{self.state}/cache")  # a newer file is not remembered
+        self.assertEqual(self.hashed_bytes("large", ["status"]) // size, 0)
         self.write("web/page", "new")
         self.assertEqual(self.hashed_bytes("large") // size, 1)
         self.assertEqual(self.built(), ["web"])
