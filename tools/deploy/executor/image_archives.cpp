@@ -246,10 +246,15 @@ Result<oci::Image> ImageArchives::read(const Deployment::Image& image, std::uint
 }
 
 Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::size_t omitted) {
-  const std::lock_guard lock(mutex_);
   const auto directory = fmt::format("{}/{}-{}", store_->path(), image.id.substr(7), omitted);
   const auto path = directory + ".tar.gz";
+  std::unique_lock store_lock(mutex_);
+  auto& archive_mutex = archive_mutexes_[path];
+  store_lock.unlock();
+  const std::lock_guard archive_lock(archive_mutex);
   if (fs::exists(path)) return path;
+
+  store_lock.lock();
   const auto layers = layers_of(image.id);
   if (!layers) return layers.failure();
   fs::create_directories(directory + "/blobs/sha256");
@@ -257,6 +262,8 @@ Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::
   std::set<std::string> blobs(layers->begin() + static_cast<std::ptrdiff_t>(omitted), layers->end());
   blobs.insert(image.id);
   for (const auto& blob : blobs) fs::create_hard_link(blob_path(blob), join_path(directory, member_of(blob)));
+  store_lock.unlock();  // other hosts may need another archive, and must not wait for this one
+
   const Wait wait(hosts_.settings.on_wait, "", "compressing image " + image.name);
   const auto packed = platform::run(
       {{"bash", "-c", std::string(embedded::pack_script.front().bytes), "herdc", directory, path}});

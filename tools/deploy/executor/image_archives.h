@@ -92,7 +92,8 @@ class ImageArchives {
   const Hosts& hosts_;
   const ImageSuppliers suppliers_;
   const std::shared_ptr<ImageStore> store_;
-  std::mutex mutex_;
+  std::mutex mutex_;                                   ///< guards the store and the next member
+  std::map<std::string, std::mutex> archive_mutexes_;  ///< by path; each is held while that is written
 };
 
 }  // namespace herdc::deploy
