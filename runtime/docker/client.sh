@@ -21,8 +21,8 @@ log_docker_errors() {
   fi
 }
 
-# print_engine_field FIELD: prints a field of `docker version`, after any warnings and errors. The timeout catches a hung
-# dockerd, which accepts connections but never responds.
+# print_engine_field FIELD: prints a field of `docker version`, after any warnings and errors. The timeout catches a
+# hung dockerd, which accepts connections but never responds.
 print_engine_field() { timeout 20 docker version --format "{{.Server.$1}}" 2>&1 </dev/null; }
 
 docker_version() { print_engine_field Version; }

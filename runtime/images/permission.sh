@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Waiting for the caller. herdc starts the script while it is still checking the hosts, and then sets
-# HERD_AWAIT_PERMISSION. Until a line arrives on the standard input, the script runs no builder, contacts no registry and
-# passes no secret on.
+# HERD_AWAIT_PERMISSION. Until a line arrives on the standard input, the script runs no builder, contacts no registry
+# and passes no secret on.
 
 has_permission=''
 

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The report about a service or a job; see docs/reference/host-reports.md.
 import common/report common/waiting docker/containers docker/images service/container/changes
-import service/container/containers service/container/image service/container/settings service/inputs/reload
-import service/volumes/data_guards
+import service/container/containers service/container/definition service/container/image service/container/settings
+import service/inputs/reload service/volumes/data_guards
 
 missing_images=() # the references of the service's images that this host lacks
 
