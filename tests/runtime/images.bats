@@ -66,7 +66,7 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
   assert_output 'run `herdc lock --built`'
   assert_called "docker build --network=none --label org.herdc.built-for=shop --tag reg/base:$tag --iidfile *"
   assert_called "docker build * --tag reg/app:$tag --no-cache --network=host --iidfile *"
-  assert_equal 'version version info inspect version build inspect inspect inspect build inspect inspect ' \
+  assert_equal 'version info inspect version build inspect inspect build inspect ' \
     "$(docker_commands)"
   assert_built "base=$(id_of "reg/base:$tag")" "app=$(id_of "reg/app:$tag")"
 

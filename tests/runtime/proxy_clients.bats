@@ -93,7 +93,8 @@ END
   ask '.*' flood
   assert_equal 124 "$status$stdout"
 
-  stub perl '[[ $6 == 10 ]] && real perl "${@:1:5}" 1 "${@:7}"' # shortens the deadline
+  stub perl '[[ $1 != -MSocket ]] || { real perl "$@"; return; }
+    [[ $6 == 10 ]] && real perl "${@:1:5}" 1 "${@:7}"' # shortens the deadline
   ask '.*' hang
   assert_equal 124 "$status$stdout"
 }
