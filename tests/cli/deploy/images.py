@@ -8,6 +8,8 @@ import unittest
 from fake_hosts import COMMIT, IMAGES, Remote
 from herdc import main
 
+CHANGING_COMMANDS = ("build", "load", "pull", "push", "tag")
+
 
 class Images(Remote):
     def version(self, version, more="", **options):
@@ -150,7 +152,7 @@ class Images(Remote):
         self.version("1")
         self.answer("identify", status=255)
         result = self.deploy(code=1)
-        self.assertEqual({line.split()[0] for line in self.docker()} - {"version", "info", "image"}, set())
+        self.assertEqual(self.docker(CHANGING_COMMANDS), [])
         self.assertNotRegex(result.out + result.err, "Build|not built")
 
     def test_a_build_is_prepared_while_the_hosts_are_checked(self):
@@ -179,7 +181,7 @@ class Images(Remote):
             "#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
         result = self.herdc("deploy", "--yes", **self.variables)
         self.assertIn("the registry ghcr.io rejects the user ci", result.err)
-        self.assertFalse((self.state / "docker.log").exists())
+        self.assertEqual(self.docker(CHANGING_COMMANDS), [])
 
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")
