@@ -40,7 +40,9 @@ std::vector<std::string> RegistryLogins::skopeo_options(std::string_view referen
   auto& [registry, login] = *found;
   if (login.options) return *login.options;
   login.options.emplace();
-  const auto secrets = remote::resolve_secrets({{login.secret, login.source}}, settings_, environment_);
+  const auto secrets = login.password
+                           ? Result<remote::Secrets>(remote::Secrets{{login.secret, *login.password}})
+                           : remote::resolve_secrets({{login.secret, login.source}}, settings_, environment_);
   Status status = secrets ? success() : secrets.failure();
   if (status) {
     using Object = json::Value::Object;  // Source: containers-auth.json(5).
@@ -79,8 +81,9 @@ std::map<std::string, backend::Deployment::Secret> RegistryLogins::password_sour
 }
 
 Status RegistryLogins::verify(const remote::Secrets& secrets) {
-  for (const auto& [registry, login] : logins_) {
+  for (auto& [registry, login] : logins_) {
     if (!secrets.contains(login.secret)) continue;
+    login.password = secrets.at(login.secret);  // its command may be slow, or ask the user
     const auto result = platform::run(
         {.words = {"skopeo", "--command-timeout=20s", "login", "--authfile=" + auth_file(registry),
                    "--username=" + login.username, "--password-stdin", "--", registry},

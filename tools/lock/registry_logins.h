@@ -31,13 +31,15 @@ class RegistryLogins {
   std::map<std::string, backend::Deployment::Secret> password_sources() const;
 
   /// Logs in to each registry with `secrets`. Fails if one rejects the credentials, and prints a warning if
-  /// one cannot be asked, because only the hosts may be able to reach it.
+  /// one cannot be asked, because only the hosts may be able to reach it. Later requests use the same
+  /// passwords.
   Status verify(const remote::Secrets& secrets);
 
  private:
   struct Login {
     std::string username, secret;
     backend::Deployment::Secret source;
+    std::optional<std::string> password = {};              ///< from `verify`
     std::optional<std::vector<std::string>> options = {};  ///< the result of `skopeo_options`
   };
   std::string auth_file(const std::string& registry);
