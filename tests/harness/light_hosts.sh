@@ -108,6 +108,18 @@ start_light_workstation() {
     --iptables=false --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
 }
 
+# Starts a registry without TLS, which logs to $WORK/registry.log, and makes it that of the project.
+start_light_registry() {
+  local registry=$network.1:5000
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" \
+    >"$WORK/registry.yml"
+  start registry at_switch docker-registry serve "$WORK/registry.yml"
+  wait_for 20 "the registry" at_switch curl --fail "http://$registry/v2/"
+  mkdir -p "$home/.config/containers"
+  printf '%s\n' '[[registry]]' "location = \"$registry\"" 'insecure = true' >"$home/.config/containers/registries.conf"
+  change cluster.herd 'domain =' "registry = \"$registry\", domain ="
+}
+
 copy_images() { # DATA_DIRECTORY
   if [[ -n $images ]]; then
     cp -aT "$images/docker" "$1"

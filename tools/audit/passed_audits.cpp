@@ -9,7 +9,8 @@
 namespace herdc::tools {
 namespace {
 
-/// Increment this when the audit becomes stricter, so that all images are audited again.
+/// Increment this when the audit becomes stricter or `oci::LayerFiles` changes, so that all images and layers
+/// are read again.
 constexpr int audit_revision = 1;
 /// Git never checks out a read-only file, so a commit cannot add a claim even if CI keeps its state in the
 /// checkout.
@@ -36,6 +37,11 @@ std::string dockerfile_claim(const std::string& id, const ExpectedBuild& build,
 
 std::string digest_claim(const std::string& id, const std::string& digest) {
   return json::write(json::Value::Object{{"revision", audit_revision}, {"id", id}, {"digest", digest}});
+}
+
+std::string layer_claim(const std::string& diff_id, const std::string& summary) {
+  return json::write(
+      json::Value::Object{{"revision", audit_revision}, {"layer", diff_id}, {"summary", sha256(summary)}});
 }
 
 PassedAudits::PassedAudits(const platform::Environment& environment) {

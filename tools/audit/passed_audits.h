@@ -14,6 +14,9 @@ std::string dockerfile_claim(const std::string& id, const ExpectedBuild& build,
 /// Returns the claim that a pull of the registry's `digest` yields the image `id`.
 std::string digest_claim(const std::string& id, const std::string& digest);
 
+/// Returns the claim that `summary` describes the layer with the digest `diff_id`; see `KnownLayers`.
+std::string layer_claim(const std::string& diff_id, const std::string& summary);
+
 /// The claims about images that this user has verified, in `$XDG_STATE_HOME/herdc/audits`. A failed audit is
 /// not stored, so that each refusal shows its evidence.
 class PassedAudits {

@@ -12,6 +12,7 @@
 #include "compiler/output/paths.h"
 #include "tools/audit/passed_audits.h"
 #include "tools/lock/build_reader.h"
+#include "tools/lock/new_layers.h"
 
 namespace herdc::pin {
 namespace {
@@ -89,6 +90,7 @@ class BuildAuditor {
       : expectations_(tools::expectations_of(run.compilation)),
         sink_(run.sink),
         reader_(directory, logins, settings, environment),
+        logins_(logins),
         passed_(environment),
         settings_(settings),
         environment_(environment) {}
@@ -130,9 +132,20 @@ class BuildAuditor {
     return passed_.contains(tools::dockerfile_claim(build.id, expected, expectations_));
   }
 
+  /// A failure has been reported to the sink.
+  Result<oci::Image> read(const tools::ExpectedBuild& expected, const model::Build& build) {
+    const auto read_all = [&]() -> Result<oci::Image> {
+      if (auto image = reader_.read(expected, build, sink_)) return std::move(*image);
+      return Failure{"the build cannot be read"};
+    };
+    // A host may load the bundle, so all of it must be checked.
+    if (reader_.has_bundle(expected, build.id)) return read_all();
+    return read_new_layers(build, settings_.max_unpacked, read_all, logins_, environment_);
+  }
+
   void audit(const tools::ExpectedBuild& expected, const model::Build& build, const std::string& key) {
     if (environment_.terminal && !settings_.quiet) environment_.err << fmt::format("auditing {}\n", key);
-    auto image = reader_.read(expected, build, sink_);
+    auto image = read(expected, build);
     if (!image) return;
     image->names = {build.reference};
     auto assessment = tools::assess_new_build(*image, expected, expectations_);
@@ -145,6 +158,7 @@ class BuildAuditor {
   const tools::Expectations expectations_;
   DiagnosticSink& sink_;
   BuildReader reader_;
+  RegistryLogins& logins_;
   tools::PassedAudits passed_;
   const tools::ReadSettings& settings_;
   Environment& environment_;

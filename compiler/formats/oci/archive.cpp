@@ -123,10 +123,9 @@ Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t u
   return collect_images([&](const std::string& path) { return members.find(path); }, budget);
 }
 
-Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance,
-                                       Detail detail) {
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance, Detail detail,
+                                       std::map<std::string, Blob> blobs) {
   Budget budget(unpack_allowance, detail);
-  std::map<std::string, Blob> blobs;
   const auto find = [&](const std::string& path) -> Result<const Blob*> {
     if (const auto known = blobs.find(path); known != blobs.end()) return &known->second;
     auto file = open(path);

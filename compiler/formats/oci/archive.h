@@ -2,10 +2,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "compiler/formats/oci/blob.h"
 #include "compiler/formats/oci/blob_sink.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/layer_entries.h"
@@ -41,7 +43,9 @@ Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t u
 /// Opens the file at a relative path without `..`. A missing file is a failure with ENOENT.
 using FileOpener = std::function<Result<ByteStream>(const std::string& path)>;
 
-/// Reads an OCI layout directory like `read_archive`. Opens only the files that its index refers to.
-Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance, Detail detail);
+/// Reads an OCI layout directory like `read_archive`. Opens only the files that its index refers to, and
+/// that are not among `blobs`, which has the results of earlier reads by path.
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance, Detail detail,
+                                       std::map<std::string, Blob> blobs = {});
 
 }  // namespace herdc::oci

@@ -1,15 +1,8 @@
 # Signed builds in a cluster with a registry, from machines that have no image.
 require docker-registry skopeo
 start_light_hosts ops100 ops110
-registry=$network.1:5000
-echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" \
-  >"$WORK/registry.yml"
-start registry at_switch docker-registry serve "$WORK/registry.yml"
-wait_for 20 "the registry" at_switch curl --fail "http://$registry/v2/"
-mkdir -p "$home/.config/containers" "$home/.ssh"
-printf '%s\n' '[[registry]]' "location = \"$registry\"" 'insecure = true' >"$home/.config/containers/registries.conf"
-
-change cluster.herd 'domain =' "registry = \"$registry\", domain ="
+start_light_registry
+mkdir -p "$home/.ssh"
 declare_web '"ops100"'
 ssh-keygen -q -t ed25519 -N '' -f "$home/.ssh/id_ed25519"
 echo "operator $(<"$home/.ssh/id_ed25519.pub")" >"$source/herd.signers"

@@ -11,6 +11,7 @@
 #include "compiler/support/diagnostics/render_text.h"
 #include "tools/deploy/executor/rollout/progress.h"
 #include "tools/deploy/executor/waits/wait.h"
+#include "tools/lock/new_layers.h"
 #include "tools/lock/pin_images.h"
 
 namespace herdc::deploy {
@@ -19,6 +20,10 @@ namespace {
 Failure advise_rebuild(const std::string& reason, const Deployment::Image& image) {
   return {artifact::advice("{}\nTo build it from its Dockerfile, run `herdc deploy --rebuild {}`.", reason,
                            image.name)};
+}
+
+model::Build build_of(const Deployment::Image& image) {
+  return {.reference = image.reference, .id = image.id, .digest = image.digest, .context = ""};
 }
 
 }  // namespace
@@ -75,7 +80,9 @@ Status ImageGate::require_audit(const Deployment::Image& image, ImageArchives& a
 
   emit_(Event::phase("Audit image " + image::build_key(image.name, image.architecture)));
   const Wait wait(emit_, "", "auditing image " + image.name);
-  auto contents = archives.read(image, checkout_.settings().images.max_unpacked);
+  const auto allowance = checkout_.settings().images.max_unpacked;
+  const auto read_all = [&] { return archives.read(image, allowance); };
+  auto contents = pin::read_new_layers(build_of(image), allowance, read_all, logins_, environment_);
   if (!contents) return Failure{"it cannot be audited: " + contents.failure().message};
   contents->names = {image.reference};
   const auto assessment = tools::assess_new_build(*contents, *expected, expectations_);
@@ -101,9 +108,7 @@ Status ImageGate::require_digest(const Deployment::Image& image) {
   const auto claim = tools::digest_claim(image.id, image.digest);
   if (passed_.contains(claim)) return success();
   const Wait wait(emit_, "", "verifying image " + image.name + " in the registry");
-  const model::Build build{
-      .reference = image.reference, .id = image.id, .digest = image.digest, .context = ""};
-  if (const auto verified = pin::verify_pushed_build(build, logins_, environment_); !verified) {
+  if (const auto verified = pin::verify_pushed_build(build_of(image), logins_, environment_); !verified) {
     return advise_rebuild(verified.failure().message, image);
   }
   passed_.add(claim);
