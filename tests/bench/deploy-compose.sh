@@ -1,267 +1,128 @@
-# Measures deployments to real hosts: the wall time, and the CPU time of the workstation and the hosts together, less
-# what they use when idle. There are three tools:
+# Measures deployments to real hosts with herdc, with Docker Compose, and with Kamal if `kamal` and `kamal-proxy` are in
+# PATH. Prints Markdown tables, and fails if a request fails while herdc deploys.
 #
-#   herdc     with an HTTP health check, and with a proxy on each host in the jobs `image-…` and `large-…`
-#   floor     one `ssh HOST docker …` for each host, without a health check or a proxy
-#   compose   Docker Compose over a shared SSH connection, with a health check and without a proxy
-#
-# In a job with one host, each tool has its own. A job with a new image includes its build and its transfer. The image
-# of `large-1` also has an unchanged file of 100 MB. With several hosts, the port is published, as in the starter.
-# The services have `ready = 0s`, because neither of the other tools watches a container once it is healthy.
+# The files in deploy-compose/ say how each tool is configured. A new image includes its build and its transfer. Only
+# those jobs have a proxy and a client, and Kamal takes part in no others.
 
-# A number in the name of a job counts services, or hosts for a new image.
-all_jobs=(unchanged-1 first-10 unchanged-10 status-10 variable-10 image-1 large-1 image-3)
-idle_seconds=5 # the time for which the idle machines are measured
+# define_job NAME SETTINGS LABEL
+all_jobs=()
+declare -A settings_of=() label_of=()
+define_job() { all_jobs+=("$1") settings_of[$1]=$2 label_of[$1]=$3; }
+
+# A job overrides some of these settings. `batch_size` counts the hosts that each tool updates at once.
+default_settings='action=image service_count=1 host_count=1 batch_size=1 is_large= has_registry='
+define_job unchanged-1 'action=unchanged' 'No change, 1 service'
+define_job first-10 'action=first service_count=10' 'A first deployment of 10 services'
+define_job unchanged-10 'action=unchanged service_count=10' 'No change, 10 services'
+define_job status-10 'action=status service_count=10' 'The status of 10 services'
+define_job variable-10 'action=variable service_count=10' 'A changed variable in 10 services'
+define_job image-1 '' 'A new image of 2 MB'
+define_job large-1 'is_large=yes' 'A new image with 300 MB unchanged'
+define_job registry-1 'has_registry=yes' 'A new image of 2 MB, with a registry'
+define_job large-registry-1 'is_large=yes has_registry=yes' 'A new image with 300 MB unchanged, with a registry'
+define_job image-3 'host_count=3' 'A new image, 3 hosts in turn'
+define_job batch-3 'host_count=3 batch_size=3' 'A new image, a batch of 3 hosts'
+
 runs=${HERDC_BENCH_RUNS:-3}
-tools=(herdc floor compose)
-declare -A own_host=([herdc]=ops100 [floor]=ops110 [compose]=ops120)
-
+read -r -a selected_jobs <<<"${HERDC_BENCH_JOBS:-${all_jobs[*]}}"
 [[ $runs =~ ^[1-9][0-9]*$ ]] || fail "the number of runs must be positive"
-for job in ${HERDC_BENCH_JOBS-}; do
-  [[ " ${all_jobs[*]} " == *" $job "* ]] || fail "unknown job $job; the jobs are ${all_jobs[*]}"
+for job in "${selected_jobs[@]}"; do
+  [[ -v label_of[$job] ]] || fail "unknown job $job; the jobs are ${all_jobs[*]}"
 done
-cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || skip "cgroup v2 is not mounted"
-cgroup=$cgroups/${WORK##*/} # the workstation's; each server has this name with a suffix
-compose=$("$harness/conda.sh" docker-compose)/docker-compose
 
-# --- The machines ---
+for part in machines measure herdc compose kamal; do
+  # shellcheck source=/dev/null
+  source "${case_file%.sh}/$part.sh"
+done
 
-prepare_workstation() {
-  local process namespace
-  on workstation install /dev/stdin /usr/bin/docker-compose <"$compose"
-  # The default key exchange of some versions of OpenSSH takes so long that it would hide the differences.
-  printf '%s\n' 'User admin' 'KexAlgorithms curve25519-sha256' 'ControlMaster auto' 'ControlPath /run/ssh-%h' \
-    'ControlPersist 1' >"$home/.ssh/config"
-  mkdir -p "$cgroup/commands"
-  namespace=$(readlink "/proc/${machine_pid[workstation]}/ns/pid")
-  for process in /proc/[0-9]*; do
-    if [[ $(readlink "$process/ns/pid") == "$namespace" ]]; then
-      echo "${process#/proc/}" >"$cgroup/commands/cgroup.procs"
+# --- The projects ---
+
+version=0 setting=0
+
+page_of() { echo "$1-$version"; } # TOOL
+
+# write_context TOOL DIRECTORY: each tool has its own page, so that none finds its last layer built or sent already.
+# The large layers come from the build cache, as the dependencies of an application do.
+write_context() {
+  mkdir -p "$2"
+  cp --update /usr/bin/busybox "$2/"
+  printf %s "$(page_of "$1")" >"$2/index.html"
+  {
+    printf '%s\n' 'FROM scratch' 'COPY busybox /'
+    if [[ -n $is_large ]]; then
+      printf 'RUN ["/busybox", "dd", "if=/dev/urandom", "of=/large-%s", "bs=1000000", "count=100"]\n' 1 2 3
     fi
-  done
-}
-
-# prepare_host HOST: installs Docker.
-prepare_host() {
-  on "$1" sh -ec 'apt-get update
-    DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker.io docker-cli
-    usermod --append --groups docker admin
-    echo MaxSessions 200 >/etc/ssh/sshd_config.d/many.conf
-    systemctl restart ssh' &>"$WORK/$1/apt.log"
-}
-
-# --- The project, for each tool ---
-
-services=() host_count=1 is_routed='' is_large='' version=0 setting=0
-
-# hosts_for TOOL
-hosts_for() {
-  if ((host_count == 1)); then
-    echo "${own_host[$1]}"
-  else
-    echo "${machines[@]}"
-  fi
-}
-
-# new_image: each tool gets other contents, so that none finds the layers of another.
-new_image() {
-  local tool
-  ((++version))
-  for tool in "${tools[@]}"; do
-    mkdir -p "$source/$tool"
-    cp /usr/bin/busybox "$source/$tool/"
-    echo "$tool $version" >"$source/$tool/index.html"
-    if [[ -z $is_large ]]; then
-      : >"$source/$tool/large"
-    elif [[ ! -s $source/$tool/large ]]; then
-      head --bytes=100M /dev/urandom >"$source/$tool/large"
-    fi
-    printf '%s\n' 'FROM scratch' 'COPY large /' 'COPY busybox index.html /' \
-      'CMD ["/busybox", "httpd", "-f", "-p", "8080"]' >"$source/$tool/Dockerfile"
-  done
-}
-
-print_herdc_source() {
-  local name port='{ listen = 8080, publish = false }'
-  if ((host_count > 1)); then
-    port=8080
-  fi
-  cat <<END
-cluster e2e { domain = "test.example.com" }
-machines ops {
-  hosts = "ops[100..${machines[host_count - 1]#ops} step 10]", address = "$network.\(host.number)"
-  ssh { user = "admin" }
-}
-image web {
-  dockerfile = "herdc/Dockerfile", replication = "stateless", hermetic = true
-  allow HERD6050 because "the benchmark copies the host's BusyBox"
-}
-END
-  for name in "${services[@]}"; do
-    echo "service $name { image = web, on = ops, memory = 32MiB, cpus = 0.5, init = true, env { SETTING = $setting }"
-    echo "  ports { http = $port }, health { path = \"/\" }, ready = 0s }"
-  done
-  if [[ -n $is_routed ]]; then
-    echo 'proxy edge { on = ops, route "example.com" { to = web1.ports.http, check = "/" } }'
-  fi
-}
-
-print_compose_file() {
-  local name
-  echo 'services:'
-  for name in "${services[@]}"; do
-    cat <<END
-  $name: { image: "compose:$version", init: true, mem_limit: 32m, cpus: 0.5, environment: { SETTING: $setting },
-    healthcheck: { test: [CMD, /busybox, wget, -q, --spider, "http://127.0.0.1:8080/"],
-      interval: 1h, start_period: 30s, start_interval: 1s } }
-END
-  done
+    printf '%s\n' 'COPY index.html /' 'CMD ["/busybox", "httpd", "-f", "-p", "8080"]'
+  } >"$2/Dockerfile"
 }
 
 write_projects() {
-  print_herdc_source >"$source/cluster.herd"
-  print_compose_file >"$home/compose.yaml"
-}
-
-# print_command TOOL ACTION: prints the workstation's command for a job, whose name starts with ACTION.
-print_command() {
-  local tool=$1 action=$2 host ssh input='' load=''
-  local names=("${services[@]/#/floor-}")
-  local run="docker run --detach --init --memory 32m --cpus 0.5 --env SETTING=$setting --name \$name floor:$version"
-  case $tool:$action in
-    herdc:status) echo 'herdc status' && return ;;
-    herdc:unchanged) echo "herdc deploy --yes | grep '^No changes'" && return ;;
-    herdc:*) echo "herdc deploy --yes --prune | grep '^Deployed'" && return ;;
-    *:first | *:image | *:large)
-      echo "DOCKER_BUILDKIT=1 docker build --tag $tool:$version $tool"
-      input="docker save $tool:$version |" load='docker load &&'
-      ;;
-  esac
-
-  for host in $(hosts_for "$tool"); do
-    host=$(address_of "$host")
-    ssh="ssh -o ControlPath=none $host"
-    case $tool:$action in
-      floor:status) echo "$ssh docker ps" ;;
-      floor:unchanged) echo "$ssh docker inspect ${names[*]}" ;;
-      floor:first) echo "$input $ssh '$load for name in ${names[*]}; do $run || exit; done'" ;;
-      floor:*) echo "$input $ssh '$load docker rm -f ${names[*]} && for name in ${names[*]}; do $run || exit; done'" ;;
-      compose:status) echo "docker-compose --host ssh://$host --file ~/compose.yaml ps" ;;
-      compose:*) echo "${input:+$input ssh $host $load} docker-compose --host ssh://$host --file ~/compose.yaml" \
-        'up --detach --wait --remove-orphans' ;;
-    esac
+  local tool
+  mapfile -t services < <(seq --format web%g "$service_count")
+  for tool in "${tools[@]}"; do
+    "write_${tool}_project"
   done
 }
 
-# run_tool TOOL ACTION
-run_tool() (
-  echo "$BASHPID" >"$cgroup/commands/cgroup.procs"
-  on workstation bash -eo pipefail -c "$(print_command "$@")" </dev/null &>"$WORK/tool.log" ||
-    fail "$*: $(tail -n 30 "$WORK/tool.log")"
-)
+# --- The jobs ---
 
-# --- Measuring ---
+# Prints the settings that determine what runs on the hosts.
+wanted_state() { echo "$service_count $host_count $is_large $has_registry $is_routed"; }
 
-# cpu_ms CGROUP...
-cpu_ms() { awk '$1 == "usage_usec" { sum += $2 } END { printf "%d\n", sum / 1000 }' "${@/%//cpu.stat}"; }
-
-now_ms() { echo "$((${EPOCHREALTIME/./} / 1000))"; }
-
-# measure TOOL ACTION: appends the milliseconds to $WORK/TOOL.wall and $WORK/TOOL.cpu.
-measure() {
-  local tool=$1 idle started cpu wall
-  local -a hosts own_cgroups
-  read -r -a hosts < <(hosts_for "$tool")
-  own_cgroups=("$cgroup" "${hosts[@]/#/$cgroup-}")
-  sleep "$idle_seconds" # for what the previous job has started
-  idle=$(cpu_ms "${own_cgroups[@]}")
-  sleep "$idle_seconds"
-  idle=$(($(cpu_ms "${own_cgroups[@]}") - idle))
-
-  cpu=$(cpu_ms "${own_cgroups[@]}") started=$(now_ms)
-  run_tool "$@"
-  wall=$(($(now_ms) - started))
-  echo "$wall" >>"$WORK/$tool.wall"
-  echo "$(($(cpu_ms "${own_cgroups[@]}") - cpu - idle * wall / (1000 * idle_seconds)))" >>"$WORK/$tool.cpu"
-}
-
-# set_up_services COUNT: makes each tool run that many services. It is not measured.
-set_up_services() {
-  local state="$1 $host_count $is_routed $is_large" host
-  [[ $state != "${present_state-}" ]] || return 0
-  present_state=$state
-  mapfile -t services < <(seq --format web%g "$1")
+# Deploys the job's project, unless the hosts have it. That is not measured, so all tools work at once.
+set_up_hosts() {
+  [[ $(wanted_state) != "${present_state-}" ]] || return 0
+  ((++version))
   write_projects
-  cp "$images/built.json" "$tree/images/" # so that the image of the proxy is not built again
-  deploy --prune
-  for host in $(hosts_for floor); do
-    on "$host" sh -c 'docker ps --all --quiet --filter name=floor- | xargs -r docker rm --force' >/dev/null
-  done
-  if (($1 == 0)); then
-    on "${own_host[compose]}" sh -c 'docker ps --all --quiet | xargs -r docker rm --force' >/dev/null
-  else
-    run_tool floor first
-    run_tool compose first
-  fi
+  keep_proxy_image
+  for_each_at_once set_up_with "${tools[@]}"
+  present_state=$(wanted_state)
 }
 
-# begin_run ACTION COUNT: makes the change that the tools then apply.
+set_up_with() { run_tool "$1" first; } # TOOL
+
+# Makes the change that the tools then apply.
 begin_run() {
-  local action=$1 count=$2
+  if [[ $action == first ]]; then
+    if [[ -z ${present_state-} ]]; then
+      service_count=1 set_up_hosts # so that herdc has installed Docker
+    fi
+    service_count=0 set_up_hosts
+    present_state=$(wanted_state)
+  else
+    set_up_hosts
+  fi
   case $action in
-    first)
-      set_up_services 0
-      mapfile -t services < <(seq --format web%g "$count")
-      present_state="$count $host_count $is_routed $is_large"
-      new_image
-      ;;
-    image | large)
-      host_count=$count is_routed=yes
-      if [[ $action == large ]]; then
-        is_large=yes
-      else
-        is_large=''
-      fi
-      new_image
-      set_up_services 1
-      new_image
-      ;;
-    variable) set_up_services "$count" && ((++setting)) ;;
-    *) set_up_services "$count" ;;
+    first | image) ((++version)) ;;
+    variable) ((++setting)) ;;
+    *) return ;;
   esac
   write_projects
 }
 
-median() { sort --numeric-sort "$WORK/$1" | sed -n "$(((runs + 1) / 2))p"; } # FILE
-
-# run_job JOB: reports the median times of each tool.
+# run_job JOB: the tools take turns, because the speed of a machine varies.
 run_job() {
-  local job=$1 run tool kind herdc compose
-  rm -f "$WORK"/*.wall "$WORK"/*.cpu
+  local job=$1 began=$SECONDS is_routed='' tools=(herdc compose) run tool
+  # shellcheck disable=SC2086 # one argument for each setting
+  local $default_settings ${settings_of[$job]}
+  if [[ $action == image ]]; then
+    is_routed=yes tools+=(${kamal:+kamal})
+  fi
+
   for ((run = 0; run < runs; ++run)); do
-    begin_run "${job%-*}" "${job#*-}"
+    begin_run
     for tool in "${tools[@]}"; do
-      measure "$tool" "${job%-*}"
+      measure "$job" "$tool"
     done
   done
-
-  for kind in wall cpu; do
-    herdc=$(median "herdc.$kind") compose=$(median "compose.$kind")
-    report "$job, $kind time: floor $(median "floor.$kind") ms, Compose $compose ms, herdc $herdc ms," \
-      "$((100 * herdc / compose))% of Compose"
-  done
+  log "$job has taken $((SECONDS - began)) s"
 }
 
-start_machines
-rm -r "${source:?}"/{web,web.vault}
-prepare_workstation
-for host in "${machines[@]}"; do
-  prepare_host "$host"
+start_benchmark_machines
+prepare_compose
+prepare_kamal
+trap print_results EXIT # also after a failure, since the earlier jobs have taken minutes
+for job in "${selected_jobs[@]}"; do
+  run_job "$job"
 done
-new_image
-
-for job in "${all_jobs[@]}"; do
-  if [[ -z ${HERDC_BENCH_JOBS-} || " $HERDC_BENCH_JOBS " == *" $job "* ]]; then
-    run_job "$job"
-  fi
-done
+[[ ! -s $failures_with_herdc ]] || fail "requests have failed while herdc deployed: $(head "$failures_with_herdc")"

@@ -39,12 +39,12 @@ def parse_options():
     return options
 
 
-def describe_machine(work):
+def describe_machine(work, load):
     model = re.search(r"^model name\s*: (.*)", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     file_system = run(["df", "--output=fstype", work]).output.split()[-1]
     return (f"{len(os.sched_getaffinity(0))} CPUs ({model[1] if model else platform.machine()}), {memory:.0f} GiB, "
-            f"{file_system}, Linux {platform.release()}, load {os.getloadavg()[0]:.1f} at the start")
+            f"{file_system}, Linux {platform.release()}, load {load:.1f} at the start")
 
 
 def run_part(work, name, options):
@@ -60,7 +60,7 @@ def main():
     options, begin, failed = parse_options(), time.monotonic(), []
     with work_directory() as work:
         print(f"Program: {HERDC}, {run([HERDC, '--version']).output.strip()}")
-        print(f"Machine: {describe_machine(work)}")
+        print(f"Machine: {describe_machine(work, os.getloadavg()[0])}")
         print("Times are medians in milliseconds. Each cell has the wall time, and the CPU time in parentheses.")
         for name in options.parts:
             try:

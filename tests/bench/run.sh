@@ -8,8 +8,8 @@
 #   tests/bench/run.sh --contexts   Measure the effect of ignored directories on `herdc check` instead
 #   tests/bench/run.sh --deploy     Measure deployments to 200 hosts, and the probe of one host, instead; requires root
 #   tests/bench/run.sh --compose [--runs N] [JOB...]
-#                                   Compare deployments to real hosts with `ssh` and Compose instead; requires root.
-#                                   deploy-compose.sh lists the jobs.
+#                                   Compare deployments to real hosts with Compose instead, and with Kamal if `kamal`
+#                                   and `kamal-proxy` are in PATH; requires root. deploy-compose.sh lists the jobs.
 #   tests/bench/run.sh --idle       Measure the CPU time of a host that receives no request instead; requires root
 #   tests/bench/run.sh --proxy      Measure the proxy with 5,000 routes and with 2,000 tasks instead; requires root
 #   tests/bench/run.sh --lsp        Measure the language server against `herdc check` instead
@@ -38,7 +38,7 @@ if [[ ${1-} == --compose ]]; then
     export HERDC_BENCH_RUNS=${2:?--runs needs a number}
     shift 2
   fi
-  HERDC_BENCH_JOBS=$* exec tests/scenarios/run.sh tests/bench/deploy-compose.sh
+  HERDC_BENCH_JOBS=$* HERDC_BENCH_PATH=$PATH exec tests/scenarios/run.sh tests/bench/deploy-compose.sh
 fi
 [[ ${1-} != --idle ]] || exec tests/scenarios/run.sh tests/bench/deploy-idle.sh
 [[ ${1-} != --proxy ]] || exec tests/bench/proxy.sh "${@:2}"

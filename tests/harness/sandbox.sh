@@ -93,7 +93,8 @@ isolate() {
   mkdir -m 0755 "$work"
   "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" \
     HERDC_CACHE="$cache" HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}" \
-    HERDC_BENCH_RUNS="${HERDC_BENCH_RUNS-}" HERDC_BENCH_JOBS="${HERDC_BENCH_JOBS-}" "${unshare[@]}" "$0" "$@" &
+    HERDC_BENCH_RUNS="${HERDC_BENCH_RUNS-}" HERDC_BENCH_JOBS="${HERDC_BENCH_JOBS-}" \
+    HERDC_BENCH_PATH="${HERDC_BENCH_PATH-}" "${unshare[@]}" "$0" "$@" &
   inner=$!
   wait "$inner" || status=$?
   inner=''

@@ -77,8 +77,9 @@ start_workstation() {
   start_workstation_docker
 }
 
+# The engine has no default network, unless $workstation_bridge is set and empty.
 start_workstation_docker() {
-  start workstation-dockerd on workstation dockerd --bridge=none --iptables=false \
+  start workstation-dockerd on workstation dockerd --bridge="${workstation_bridge-none}" --iptables=false \
     --registry-mirror "http://$workstation_mirror" --cgroup-parent "/${WORK##*/}"
   workstation_dockerd=$started
   wait_for 60 "dockerd on the workstation" on workstation docker version

@@ -4,11 +4,15 @@
   clients.py ask FILE ADDRESS NAME    Requests the virtual host NAME until killed, on new and keep-alive connections.
                                       Writes `start end new|kept response` per request, with `-reason` on failure.
   clients.py browse FILE ADDRESS NAME Like `ask` with fewer requests, but some are for /slow, with the kind `slow`.
+  clients.py poll FILE ADDRESS NAME   Like `ask` with ten new connections per second. After SIGTERM, it waits for those
+                                      in progress.
   clients.py talk FILE ADDRESS NAME   Sends ten lines per second on one connection, and exits if one is not echoed.
   clients.py holders FILE ADDRESS     Writes `time count` whenever the number of hosts with ADDRESS changes.
 """
+import concurrent.futures
 import http.client
 import itertools
+import signal
 import socket
 import struct
 import sys
@@ -71,6 +75,15 @@ def browse(file, address, name):
         time.sleep(0.1)
 
 
+def poll(file, address, name):
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+    with concurrent.futures.ThreadPoolExecutor(max_workers=200) as pool:
+        while True:
+            pool.submit(ask_once, file, http.client.HTTPConnection(address), name, "new", {"Connection": "close"})
+            if signal.sigtimedwait([signal.SIGTERM], 0.1):
+                return
+
+
 def talk(file, address, name):
     with socket.create_connection((address, 80), timeout=10) as connection:
         connection.sendall(f"GET / HTTP/1.1\r\nHost: {name}\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n".encode())
@@ -115,4 +128,4 @@ def holders(file, address):
 if __name__ == "__main__":
     what, where, *rest = sys.argv[1:]
     with open(where, "a") as lines:
-        {"ask": ask, "browse": browse, "talk": talk, "holders": holders}[what](lines, *rest)
+        {"ask": ask, "browse": browse, "poll": poll, "talk": talk, "holders": holders}[what](lines, *rest)
