@@ -7,6 +7,7 @@
 
 #include "compiler/backend/ansible/backend.h"
 #include "compiler/backend/api/engine.h"
+#include "compiler/backend/api/image_state.h"
 #include "compiler/backend/api/secret_state.h"
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/dhcp/backend.h"
@@ -138,9 +139,12 @@ State state(const Input& input, const TreeDiff& compared) {
     if (backend.state != nullptr) backend.state(input, compared, resources);
   }
   const SecretVersions versions(input.model);
+  const ScheduledImages images(input.model, input.images);
   for (auto& resource : resources) {
     const auto& types = kind_of(resource).declared_by;
-    if (!types.empty()) versions.add_scheduled(types.front(), resource);
+    if (types.empty()) continue;
+    versions.add_scheduled(types.front(), resource);
+    images.add(types.front(), resource);
   }
   return resources;
 }

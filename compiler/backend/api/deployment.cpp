@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "compiler/backend/api/app_listeners.h"
+#include "compiler/backend/api/image_state.h"
 #include "compiler/backend/api/route_table_file.h"
 #include "compiler/model/alerts.h"
 #include "compiler/model/credentials/agent_secrets.h"
@@ -409,7 +410,11 @@ class DeploymentBuilder {
           view->kind == BlockType::job, writable_volumes(view),
           schema::traits_of(source.engine).uses_mesos ? Deployment::Names{} : secrets_of(view)};
       launcher.workloads[view->name].subjects = model::subjects_of(model_, *view);
-      for (const auto& field : view->fields) add_named_images(field.value, launcher.workloads[view->name]);
+      for (const auto& named : named_images(*view, input_.images)) {
+        const auto& context = input_.images.contexts.at(named.id);
+        launcher.workloads[view->name].images.push_back(
+            describe_image(model_[named.id].name, context, context.architectures.front()));
+      }
       if (schema::traits_of(source.engine).has_own_nodes) {  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets);
       }
@@ -432,20 +437,6 @@ class DeploymentBuilder {
       if (edge.kind == model::EdgeKind::starts && own.contains(edge.from)) {
         launcher.workloads[model_[edge.from].name].after.insert(model_[edge.to].name);
       }
-    }
-  }
-
-  /// Adds the project's images that a field of an app or a job names at any depth, as a raw block can.
-  void add_named_images(const model::Value& value, Deployment::Workload& workload) const {
-    if (const auto* id = value.get<DeclId>(); id != nullptr && input_.images.contexts.contains(*id)) {
-      const auto& context = input_.images.contexts.at(*id);
-      workload.images.push_back(describe_image(model_[*id].name, context, context.architectures.front()));
-    } else if (const auto* list = value.get<model::List>()) {
-      for (const auto& item : *list) add_named_images(item, workload);
-    } else if (const auto* map = value.get<model::Map>()) {
-      for (const auto& [key, member] : *map) add_named_images(member, workload);
-    } else if (const auto* record = value.get<model::Record>()) {
-      for (const auto& [field, member] : record->fields) add_named_images(member, workload);
     }
   }
 

@@ -121,6 +121,8 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
 
 void complete_change(const backend::Transition& transition, const backend::Resource*,
                      backend::ResourceChange& planned) {
+  // A deployment runs no job on Chronos, not even for a new image.
+  if (planned.action == backend::Action::replace) planned.action = backend::Action::update_in_place;
   if (planned.action != backend::Action::remove) return;
   planned.manual_steps.emplace_back(
       transition.after.tree.artifacts.contains("chronos/launch.sh")

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/api/image_state.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/formats/artifact/shell_words.h"
@@ -141,6 +142,10 @@ void drop_implied_changes(std::vector<backend::Change>& changes) {
   if (const auto flag = find("no-healthcheck");
       flag != changes.end() && find("health.protocol") != changes.end()) {
     changes.erase(flag);
+  }
+  if (const auto context = find(backend::image_context_name);
+      context != changes.end() && find("image-id") != changes.end()) {
+    changes.erase(context);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "compiler/backend/api/deployment.h"
+#include "compiler/backend/api/image_state.h"
 #include "compiler/backend/api/secret_state.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
@@ -127,20 +128,16 @@ class Flags {
   std::map<std::string, Property> common_;
 };
 
-/// `image` is null for a base. Editing a context changes no script, but the next build replaces the
-/// container.
+/// `image` is null for a base.
 void add_image(const Container& container, const image::Context* image, std::vector<Property>& properties) {
-  const auto add_if_known = [&](std::string name, std::string value) {
-    properties.push_back(
-        {std::move(name), std::move(value), Effect::replace, container.source.image().span(), {}, true});
-  };
+  const auto span = container.source.image().span();
   std::vector<std::string> ids;
   for (const auto& [architecture, build] : container.builds) {
     ids.push_back(build.context == image->checkout_digest ? build.id : "(next build)");
   }
-  properties.push_back({"image", container.image, Effect::replace, container.source.image().span()});
-  add_if_known("image-id", join(ids, " "));
-  add_if_known("image context", !ids.empty() || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
+  properties.push_back({"image", container.image, Effect::replace, span});
+  properties.push_back({"image-id", join(ids, " "), Effect::replace, span, {}, true});
+  if (image != nullptr) properties.push_back(backend::image_context(*image, Effect::replace, span));
 }
 
 /// Returns the effect of changing a configuration file; see runtime/service/decision.sh.

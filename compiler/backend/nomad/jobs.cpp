@@ -87,6 +87,7 @@ void flatten(const Document& value, const std::string& path, bool is_app,
 /// A run-once job runs again if a field of `definition_digest` in runtime/batch.sh changes.
 void complete_job_change(const backend::Transition& transition, const backend::Resource*,
                          backend::ResourceChange& planned) {
+  if (planned.action == backend::Action::replace) planned.action = backend::Action::run;  // for a new image
   if (planned.action != backend::Action::update_in_place) return;
   static const Regex defining(
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
