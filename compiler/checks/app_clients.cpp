@@ -5,24 +5,18 @@
 #include <algorithm>
 #include <map>
 
+#include "compiler/checks/client_hosts.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/servers.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {
-
-/// Returns a host of which only the address is known.
-model::Host host_at(const std::string& address) {
-  model::Host host;
-  host.name = host.address = address;
-  return host;
-}
 
 /// Returns whether `allow_from` has the first and the last of the networks that Docker assigns first.
 /// Source: `default-address-pools` in the documentation of dockerd.
@@ -67,42 +61,6 @@ class AppClientCheck {
         .with_hint("give the port a `service` number, and add `service_ports {}` to a proxy");
   }
 
-  bool uses_mesos(const Declaration& declaration) const {
-    return model::engine_with(model_, declaration, &schema::EngineTraits::uses_mesos) != nullptr;
-  }
-
-  /// Returns the hosts of the cluster that can run the client.
-  std::vector<HostId> declared_hosts() const {
-    auto hosts = model_.hosts_of(model_.id_of(client_));
-    const auto app = model::as<AppView>(client_);
-    if (app && uses_mesos(client_)) {
-      topology::AppAgents agents(model_);
-      for (const auto* agent : agents.of(app)) hosts.push_back(agent->host);
-    }
-    for (const auto pool : all<model::SlavesView>(model_)) {
-      const bool is_of_scheduler = pool.masters() && contains(model::schedulers_of(client_), *pool.masters());
-      const bool is_of_mesos_job = !app && uses_mesos(client_) && uses_mesos(*pool);
-      if (is_of_scheduler || is_of_mesos_job) {
-        std::ranges::copy(model_.hosts_of(model_.id_of(*pool)), std::back_inserter(hosts));
-      }
-    }
-    return hosts;
-  }
-
-  /// Returns those that have an address, and the `nodes` of Kubernetes, whose address a pod has outside.
-  std::vector<model::Host> client_hosts() const {
-    std::vector<model::Host> hosts;
-    for (const auto id : declared_hosts()) {
-      if (!model_.hosts[id].address.empty()) hosts.push_back(model_.hosts[id]);
-    }
-    for (const auto scheduler : model::schedulers_of(client_)) {
-      for (const auto node : model::as<model::KubernetesView>(model_[scheduler]).nodes()) {
-        hosts.push_back(host_at(*node));
-      }
-    }
-    return hosts;
-  }
-
   /// Returns whether the proxy sees the address of a Docker network when the client connects on `host`.
   bool has_address_of_docker(model::ProxyView proxy, const model::Host& host) const {
     const auto is_host = [&](auto id) { return model_.hosts[*id].name == host.name; };
@@ -115,7 +73,7 @@ class AppClientCheck {
     const topology::Clients allow_from(address_.allow_from);
     const auto balancers = proxy.proxy_protocol();
     if (!topology::is_restricted(allow_from) && balancers.empty()) return;
-    for (const auto& host : client_hosts()) {
+    for (const auto& host : client_hosts(model_, client_)) {
       const auto report_refusal = [&]() -> auto& {
         return report(
                    fmt::format("the proxy `{}` does not allow connections from `{}`", proxy->path, host.name))
@@ -142,16 +100,24 @@ class AppClientCheck {
     const auto is_name = [&](const std::string& endpoint) { return endpoint.starts_with(proxy.name + "."); };
     const auto endpoint = std::ranges::find_if(address_.endpoints, is_name);
     if (endpoint == address_.endpoints.end()) return;
-    for (const auto& host : client_hosts()) {
-      if (host.machines.valid() && topology::os_of(model_[host.machines])) continue;
-      const auto name = endpoint->substr(0, endpoint->find(':'));
-      const auto mark = sink_.mark();
-      sink_.report(catalog::unresolved_proxy_name, use_.span, client_.path, name, host.name)
-          .with_hint(
-              "give the proxy a `vip`, or put those servers into the host's /etc/resolv.conf yourself");
-      model::attach_owner(client_, mark, sink_);
-      return;
+    const auto host = find_host_without_cluster_dns();
+    if (host.empty()) return;
+    const auto name = endpoint->substr(0, endpoint->find(':'));
+    const auto mark = sink_.mark();
+    sink_.report(catalog::unresolved_proxy_name, use_.span, client_.path, name, host)
+        .with_hint("give the proxy a `vip`, or put those servers into the host's /etc/resolv.conf yourself");
+    model::attach_owner(client_, mark, sink_);
+  }
+
+  /// Returns the name of such a host, that of the client's scheduler if its hosts are unknown, or "".
+  std::string find_host_without_cluster_dns() const {
+    const auto hosts = client_hosts(model_, client_);
+    for (const auto& host : hosts) {
+      if (!host.machines.valid() || !topology::os_of(model_[host.machines])) return host.name;
     }
+    if (!hosts.empty() || !topology::has_tasks(client_)) return "";
+    const auto schedulers = model::schedulers_of(client_);
+    return schedulers.empty() ? std::string(schema::default_engine) : model_[schedulers.front()].path;
   }
 
   const Model& model_;

@@ -9,12 +9,15 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/start_order.h"
 #include "compiler/model/topology/app_addresses.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/servers.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/support/base/numbered_name.h"
 
 namespace herdc::checks {
@@ -99,13 +102,15 @@ class HostNameCheck {
     }
   }
 
-  void check(Workload workload) {
+  /// For a job on a scheduler, `workload` is a copy of `declaration` as a service.
+  void check(const Declaration& declaration, Workload workload) {
     std::vector<Setting> settings;
     for (const auto& string : process_strings(workload)) {
       check_host_numbers(workload, string);
+      check_host_entries(declaration, string);
       settings.push_back({string.name, string.text, string.span});
     }
-    const auto service = model::as<ServiceView>(*workload);
+    const auto service = model::as<ServiceView>(declaration);
     std::set<std::string_view> linked;
     if (service) {
       settings = topology::settings_of(model_, service);
@@ -121,12 +126,17 @@ class HostNameCheck {
         }
       }
       for (const auto& [name, address] : service.extra_hosts()) linked.insert(name);
+    } else {
+      for (const auto& link : topology::task_links_of(model_, declaration)) linked.insert(link.target->name);
+      for (const auto& [name, address] : model::as<model::JobView>(declaration).extra_hosts()) {
+        linked.insert(name);
+      }
     }
     for (const auto& setting : settings) {
       for (const auto word : topology::words_in(setting.text)) {
         if (const auto targets = workloads_.find(word);
             targets != workloads_.end() && !linked.contains(word)) {
-          for (const auto target : targets->second) check_workload_name(workload, setting, word, target);
+          for (const auto target : targets->second) check_workload_name(declaration, setting, word, target);
         }
       }
     }
@@ -170,14 +180,41 @@ class HostNameCheck {
     }
   }
 
-  void check_workload_name(Workload workload, const Setting& setting, std::string_view word,
+  /// The Mesos containerizer writes the /etc/hosts of a task that has its own network, and takes no entries.
+  void check_host_entries(const Declaration& declaration, const ProcessString& string) {
+    const auto app = model::as<AppView>(declaration);
+    if (!app || !app.image() || topology::runs_in_docker(app) || app.network() == "host" ||
+        topology::server_block<model::DnsView>(model_)) {
+      return;
+    }
+    for (const auto& endpoint : find_endpoints(string.text)) {
+      if (!hosts_.contains(endpoint.host)) continue;
+      sink_
+          .report(catalog::unresolvable_name, string.span, endpoint.host,
+                  "the Mesos containerizer adds no hosts to a task with its own network")
+          .about(app->span)
+          .with_hint("set `network = \"host\"`, or use the `address` of the host");
+      return;
+    }
+  }
+
+  /// Returns whether `target` has a Service of its own name in the only namespace in which `client` runs.
+  bool is_in_search_path(const Declaration& client, Workload target) const {
+    const auto app = model::as<AppView>(*target);
+    const auto schedulers = model::schedulers_of(client);
+    return app && !app.group() && !app.ports().empty() && schedulers.size() == 1 &&
+           contains(model::schedulers_of(*app), schedulers.front()) &&
+           model::engine_with(model_, client, &schema::EngineTraits::has_task_network) != nullptr;
+  }
+
+  void check_workload_name(const Declaration& workload, const Setting& setting, std::string_view word,
                            Workload target) {
-    if (!topology::is_used_as_host(setting, word, target)) return;
-    const auto client = model::as<ServiceView>(*workload);
-    const bool is_own = &*workload == &*target;
+    if (!topology::is_used_as_host(setting, word, target) || is_in_search_path(workload, target)) return;
+    const auto client = model::as<ServiceView>(workload);
+    const bool is_own = &workload == &*target;
     if (is_own && (word == setting.text || client.network() == "bridge")) return;
     const bool can_link = client && !target.is_app() && !is_own && client.network() != "none";
-    const auto reason = can_link ? fmt::format("`{}` does not reference that service", workload->path)
+    const auto reason = can_link          ? fmt::format("`{}` does not reference that service", workload.path)
                         : target.is_app() ? "it is an app name, not a host name"
                                           : "it is a service name, not a host name";
     auto& finding = sink_.report(catalog::unresolvable_name, setting.span, target->name, reason)
@@ -200,7 +237,7 @@ class HostNameCheck {
     for (const auto entry : client.links()) links.push_back(model_[*entry].path);
     links.push_back(target->path);
     finding.with_hint(fmt::format("add `links = [{0}]`, or `after = [{0}]` to start it first", target->path))
-        .with_fix(diagnostics::insertion_fix(workload->span, fmt::format("links = [{}]", join(links, ", "))));
+        .with_fix(diagnostics::insertion_fix(workload.span, fmt::format("links = [{}]", join(links, ", "))));
   }
 
   const Model& model_;
@@ -212,10 +249,14 @@ class HostNameCheck {
 
 }  // namespace
 
-/// Unlike in Docker Compose, the name of a service resolves only in the services that reference it.
+/// Unlike in Docker Compose, the name of a service resolves only in the workloads that reference it.
 void check_host_names(const Model& model, DiagnosticSink& sink) {
   HostNameCheck names(model, sink);
-  for (const auto workload : all<Workload>(model)) names.check(workload);
+  for (const auto workload : all<Workload>(model)) names.check(*workload, workload);
+  for (const auto job : all<model::JobView>(model)) {
+    const auto service = model::as_service(*job);
+    names.check(*job, Workload(service));
+  }
 }
 
 }  // namespace herdc::checks

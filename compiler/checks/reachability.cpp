@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <set>
 
 #include "compiler/checks/addresses.h"
+#include "compiler/checks/client_hosts.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/tables.h"
@@ -14,6 +16,7 @@
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/replacing.h"
@@ -37,33 +40,49 @@ void report_private_port(PortView port, ServiceView target, Span span, const std
           fmt::format("{}, or replace `publish = false` with `allow_from = \"cluster\"`", alternative));
 }
 
-/// Reports the first of `hosts` that the port's `allow_from` excludes.
-void check_admitted(const Model& model, PortView port, const std::vector<HostId>& hosts,
-                    const Declaration& client, Span span, DiagnosticSink& sink) {
-  for (const auto host : hosts_outside(hosts, model.hosts_of(port->owner))) {
-    if (topology::admits(port.allow_from(), model.hosts[host])) continue;
-    sink.report(
-            catalog::unreachable_service, span, client.path, model[port->owner].path,
-            fmt::format("port `{}` does not allow connections from `{}`", port->key, model.hosts[host].name))
-        .with_note(port.allow_from().span(), "the allowed clients are listed here")
-        .with_hint("add \"cluster\" to `allow_from`");
-    return;
+/// Returns the first host of `client` that the port's `allow_from` excludes. The port's own hosts are always
+/// admitted.
+std::optional<model::Host> find_refused_host(const Model& model, PortView port, const Declaration& client) {
+  if (!topology::is_restricted(port.allow_from()) || topology::names_cluster(port.allow_from())) {
+    return std::nullopt;
   }
+  const auto own = model.hosts_of(port->owner);
+  for (const auto& host : client_hosts(model, client)) {
+    const auto is_same = [&](HostId id) { return model.hosts[id].address == host.address; };
+    if (!topology::admits(port.allow_from(), host) && std::ranges::none_of(own, is_same)) return host;
+  }
+  return std::nullopt;
 }
 
-/// Checks that one client can reach one service by its name.
+void check_admitted(const Model& model, PortView port, const Declaration& client, Span span,
+                    DiagnosticSink& sink) {
+  const auto host = find_refused_host(model, port, client);
+  if (!host) return;
+  sink.report(catalog::unreachable_service, span, client.path, model[port->owner].path,
+              fmt::format("port `{}` does not allow connections from `{}`", port->key, host->name))
+      .with_note(port.allow_from().span(), "the allowed clients are listed here")
+      .with_hint("add \"cluster\" to `allow_from`");
+}
+
+bool is_on_address_of(const Model& model, PortView port, HostId host) {
+  const auto address = port.address().at(host);
+  return !address || address == model::everywhere || address == model.hosts[host].address;
+}
+
+/// Checks that one service, job or app can reach one service by its name.
 class LinkCheck {
  public:
-  LinkCheck(const Model& model, ServiceView client, const std::vector<topology::Setting>& settings,
+  LinkCheck(const Model& model, const Declaration& client, const std::vector<topology::Setting>& settings,
             const topology::Link& link, DiagnosticSink& sink)
       : model_(model),
         client_(client),
+        service_(model::as<ServiceView>(client)),
         target_(link.target),
         settings_(settings),
         span_(link.span),
         remote_(model.hosts_of(model.id_of(client))),
         sink_(sink) {
-    if (topology::shares_network(model, client, target_)) {
+    if (service_ && topology::shares_network(model, service_, target_)) {
       remote_ = hosts_outside(remote_, model.hosts_of(model.id_of(target_)));
     }
   }
@@ -72,13 +91,13 @@ class LinkCheck {
     if (const auto hosts = model::hosts_named(model_, target_->name); !hosts.empty()) {
       return report_host_name(model_.hosts[hosts.front()]);
     }
-    if (client_.network() == "bridge" && target_.network() == "bridge" &&
-        !topology::have_common_network(client_, target_) &&
+    if (service_.network() == "bridge" && target_.network() == "bridge" &&
+        !topology::have_common_network(service_, target_) &&
         model::share_a_host(model_, model_.id_of(client_), model_.id_of(target_))) {
       return void(
           report(span_, "they have no network in common").with_hint("add one to the `networks` of both"));
     }
-    if (check_endpoints() || remote_.empty()) return;
+    if (check_endpoints() || !leads_to_hosts()) return;
     if (target_.ports().empty()) return check_without_ports();
     // The port is in a setting of its own, or is the default of the program.
     auto ports = ports_in_settings(&PortView::listen);
@@ -95,8 +114,12 @@ class LinkCheck {
 
  private:
   diagnostics::Diagnostic& report(Span span, const std::string& why) {
-    return sink_.report(catalog::unreachable_service, span, client_->path, target_->path, why);
+    return sink_.report(catalog::unreachable_service, span, client_.path, target_->path, why);
   }
+
+  /// Returns whether the name leads to host addresses in any container of the client, as it does in all
+  /// tasks.
+  bool leads_to_hosts() const { return !service_ || !remote_.empty(); }
 
   void report_host_name(const model::Host& host) {
     report(span_, "its name leads to the host of the same name instead")
@@ -123,7 +146,7 @@ class LinkCheck {
     for (const auto field : {&PortView::listen, &PortView::host_port}) {
       for (const auto& [name, port] : target_.ports()) {
         if ((port.*field)() != number || !port.listen()) continue;
-        if (!remote_.empty()) {
+        if (leads_to_hosts()) {
           if (!is_reachable(port)) report_port(port, span);
         } else if (port.listen() != number) {
           report(span,
@@ -151,24 +174,24 @@ class LinkCheck {
   }
 
   bool is_on_host_addresses(PortView port) const {
-    return std::ranges::all_of(target_.on(), [&](auto host) {
-      const auto address = port.address().at(*host);
-      return !address || address == model::everywhere || address == model_.hosts[*host].address;
-    });
+    return std::ranges::all_of(target_.on(),
+                               [&](auto host) { return is_on_address_of(model_, port, *host); });
   }
 
   bool is_reachable(PortView port) const {
-    const auto elsewhere = hosts_outside(remote_, model_.hosts_of(model_.id_of(target_)));
     return published_number(port) == port.listen().optional() && is_on_host_addresses(port) &&
-           std::ranges::all_of(elsewhere, [&](HostId host) {
-             return topology::admits(port.allow_from(), model_.hosts[host]);
-           });
+           !find_refused_host(model_, port, client_);
   }
 
   /// Describes the containers of the client in which the name leads to host addresses.
   std::string where() const {
-    if (client_.network() == "host") return "with host networking";
+    if (!service_) return "in a task";
+    if (service_.network() == "host") return "with host networking";
     return fmt::format("on `{}`", model_.hosts[remote_.front()].name);
+  }
+
+  std::string_view share_hosts() const {
+    return service_ ? "run both on the same hosts" : "run the client on the same hosts without a scheduler";
   }
 
   void check_without_ports() {
@@ -176,14 +199,15 @@ class LinkCheck {
     report(span_,
            fmt::format("{} the name leads to host addresses, but the service publishes no port", where()))
         .with_note(target_.on().span(), fmt::format("`{}` runs here", target_->path))
-        .with_hint("run both on the same hosts, or add the port to `ports` with `allow_from = \"cluster\"`");
+        .with_hint(
+            fmt::format("{}, or add the port to `ports` with `allow_from = \"cluster\"`", share_hosts()));
   }
 
   void report_port(PortView port, Span span) {
     if (topology::is_private(port)) {
       return report_private_port(
-          port, target_, span, fmt::format("`{}` cannot reach it {}", client_->path, where()),
-          client_.network() == "host" ? "use the `bridge` network" : "run both on the same hosts", sink_);
+          port, target_, span, fmt::format("`{}` cannot reach it {}", client_.path, where()),
+          service_.network() == "host" ? "use the `bridge` network" : share_hosts(), sink_);
     }
     const auto because =
         fmt::format("{} the name leads to host addresses, so port `{}` needs", where(), port->key);
@@ -199,17 +223,43 @@ class LinkCheck {
           .with_hint("remove `address`")
           .with_fix(diagnostics::removal_fix(port.address().span()));
     } else {
-      check_admitted(model_, port, remote_, *client_, span, sink_);
+      check_admitted(model_, port, client_, span, sink_);
     }
   }
 
   const Model& model_;
-  const ServiceView client_, target_;
+  const Declaration& client_;
+  const ServiceView service_;  ///< The client, unless it runs on a scheduler.
+  const ServiceView target_;
   const std::vector<topology::Setting>& settings_;
   const Span span_;
   std::vector<HostId> remote_;  ///< The hosts of the client on which the name leads to host addresses.
   DiagnosticSink& sink_;
 };
+
+/// Checks the `endpoints` of a port, if one of them is in the `settings` of the client that `use` is from.
+void check_host_endpoints(const Model& model, const model::AddressUse& use,
+                          const std::vector<topology::Setting>& settings, DiagnosticSink& sink) {
+  const auto target = model::as<ServiceView>(model[use.to]);
+  const auto port = target.ports()[use.port];
+  const auto& client = model[use.from];
+  if (!port || !target->in_use || (!port.address() && !find_refused_host(model, port, client))) return;
+  for (const auto& setting : settings) {
+    for (const auto& endpoint : find_endpoints(setting.text)) {
+      if (endpoint.port != published_number(port)) continue;
+      for (const auto host : target.on()) {
+        if (endpoint.host != model.hosts[*host].name) continue;
+        if (is_on_address_of(model, port, *host)) return check_admitted(model, port, client, use.span, sink);
+        sink.report(
+                catalog::unreachable_service, use.span, client.path, target->path,
+                fmt::format("port `{}` is not published on the address of `{}`", port->key, endpoint.host))
+            .with_note(port.address().span(), "the port is published only on this address")
+            .with_hint("remove `address`");
+        return;
+      }
+    }
+  }
+}
 
 /// Each proxy sends the requests for a private port to the container on its own host, so an instance on any
 /// other host would receive none.
@@ -217,7 +267,7 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
   const auto target = port ? model::as<ServiceView>(model[port->owner]) : ServiceView();
   if (!target) return;
   const auto own = model.hosts_of(model.id_of(*proxy)), others = model.hosts_of(port->owner);
-  if (!topology::is_private(port)) return check_admitted(model, port, own, *proxy, port.span(), sink);
+  if (!topology::is_private(port)) return check_admitted(model, port, *proxy, port.span(), sink);
   const auto report = [&](const std::string& where, std::string_view alternative) {
     report_private_port(port, target, port.span(), fmt::format("`{}` cannot reach it {}", proxy->path, where),
                         alternative, sink);
@@ -275,10 +325,24 @@ bool may_use_tls(const Model& model, ServiceView service) {
 
 /// There is no overlay network, so a client on another host can reach only what the host publishes.
 void check_links(const Model& model, DiagnosticSink& sink) {
-  for (const auto client : all<ServiceView>(model)) {
-    const auto settings = topology::settings_of(model, client);
-    for (const auto& link : topology::links_of(model, client)) {
+  std::multimap<DeclId, const model::AddressUse*> uses;  // by their reader
+  for (const auto& use : model.address_uses) uses.emplace(use.from, &use);
+  const auto check = [&](const Declaration& client, const std::vector<topology::Setting>& settings,
+                         const std::vector<topology::Link>& links) {
+    for (const auto& link : links) {
       if (link.required) LinkCheck(model, client, settings, link, sink).run();
+    }
+    for (auto [use, end] = uses.equal_range(model.id_of(client)); use != end; ++use) {
+      check_host_endpoints(model, *use->second, settings, sink);
+    }
+  };
+  for (const auto client : all<ServiceView>(model)) {
+    check(*client, topology::settings_of(model, client), topology::links_of(model, client));
+  }
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto id : model.of_kind(kind)) {
+      check(model[id], topology::task_settings_of(model, model[id]),
+            topology::task_links_of(model, model[id]));
     }
   }
   for (const auto proxy : all<ProxyView>(model)) {

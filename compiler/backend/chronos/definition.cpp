@@ -16,6 +16,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/agents.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/model/units.h"
 
 namespace herdc::chronos {
@@ -273,6 +274,9 @@ class JobBuilder {
     }
     for (const auto& [name, value] : job_.labels()) {
       options.push_back({"label", name + "=" + word(value), value.span()});
+    }
+    for (const auto& entry : topology::task_host_entries(model_, *job_, "chronos")) {
+      options.push_back({"add-host", entry.to_text(), entry.origins.front(), entry.origins.back()});
     }
     if (job_.log()) std::ranges::move(image::log_options(model_, job_.log()), std::back_inserter(options));
     auto list = Document::array(job_->span);

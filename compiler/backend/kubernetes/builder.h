@@ -103,6 +103,9 @@ std::string manifest_path(const model::Model& model, const model::Declaration& w
 /// Fills `builder.objects` in the order in which they are applied. The one with the pod template is last.
 void build_objects(Builder& builder);
 
+/// Adds a line to the /etc/hosts of the pod.
+void add_host_alias(Builder& builder, Document address, Document name);
+
 void build_container(Builder& builder);
 void build_ports(Builder& builder);
 void build_probes(Builder& builder);

@@ -254,9 +254,7 @@ void build_name_resolution(Builder& builder) {
     if (address == "host-gateway") {
       builder.report_unsupported(address.span(), "host-gateway", "write an IP address");
     }
-    auto& alias = append(spec, "hostAliases", Document::object(value.span()));
-    alias.put("ip", text(address.value_or(""), value.span()));
-    append(alias, "hostnames", text(name, value.span()));
+    add_host_alias(builder, text(address.value_or(""), value.span()), text(name, value.span()));
   }
   for (const auto server : builder.job.dns()) {
     spec.put("dnsPolicy", text("None", builder.job.dns().span()));
@@ -265,6 +263,23 @@ void build_name_resolution(Builder& builder) {
 }
 
 }  // namespace
+
+// The API identifies an alias by its address, so all names of an address share one.
+void add_host_alias(Builder& builder, Document address, Document name) {
+  auto& spec = builder.pod.object_at("spec", builder.workload->span);
+  auto* aliases =
+      spec.as_object()->try_emplace("hostAliases", Document::array(name.span)).first->second.as_array();
+  if (aliases == nullptr) return;  // a raw field of another type, which the API rejects
+  auto alias = std::ranges::find(*aliases, *address.as_string(),
+                                 [](const Document& one) { return one.string_at("ip"); });
+  if (alias == aliases->end()) {
+    alias = aliases->insert(alias, Document::object(name.span));
+    alias->put("ip", std::move(address));
+  }
+  if (const auto* names = alias->find("hostnames"); names == nullptr || names->as_array() != nullptr) {
+    append(*alias, "hostnames", std::move(name));
+  }
+}
 
 void build_container(Builder& builder) {
   image::run_options(builder.model, builder.workload, builder.sink);  // for its checks

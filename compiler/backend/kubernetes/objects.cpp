@@ -9,6 +9,7 @@
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/cron.h"
 #include "compiler/support/base/hash.h"
@@ -40,6 +41,23 @@ void annotate(const Builder& builder, Document& object) {
   }
 }
 
+/// Adds the names of hosts and services, except those that the pod already has.
+void add_host_aliases(Builder& builder) {
+  std::set<std::string> taken;
+  for (const auto& alias : builder.pod.array_at("spec.hostAliases")) {
+    for (const auto& name : alias.array_at("hostnames")) {
+      if (name.as_string() != nullptr) taken.insert(*name.as_string());
+    }
+  }
+  for (const auto& entry :
+       topology::task_host_entries(builder.model, builder.model[builder.id], engine_name)) {
+    if (!taken.contains(entry.name)) {
+      add_host_alias(builder, Document::joined(entry.address, entry.origins),
+                     Document::joined(entry.name, entry.origins));
+    }
+  }
+}
+
 Document finish_pod(Builder& builder, model::KubernetesFieldsView raw) {
   for (const auto& [key, value] : builder.workload.labels()) check_key(builder, key, value.key_span());
   merge_raw_fields(builder, builder.container, raw.container());
@@ -48,6 +66,7 @@ Document finish_pod(Builder& builder, model::KubernetesFieldsView raw) {
   annotate(builder, builder.pod);
   if (builder.job) put(builder.pod, "spec.restartPolicy", text("Never", builder.job->span));
   merge_raw_fields(builder, builder.pod, raw.pod());
+  add_host_aliases(builder);
   return std::move(builder.pod);
 }
 

@@ -16,6 +16,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/placement.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
@@ -388,6 +389,16 @@ void build_docker_options(AppBuilder& builder) {
       .put("parameters", std::move(list));
 }
 
+void build_host_entries(AppBuilder& builder) {
+  for (const auto& entry : topology::task_host_entries(builder.model(), *builder.app(), "marathon")) {
+    const auto span = entry.origins.front();
+    auto added = parameter({"add-host", entry.to_text(), span, entry.origins.back()});
+    added.is_default = true;
+    append(builder.document.object_at("container", span).object_at("docker", span), "parameters",
+           std::move(added));
+  }
+}
+
 void build_placement(AppBuilder& builder) {
   put_constraints(builder);
   if (const auto roles = builder.app().accepted_roles()) {
@@ -412,6 +423,7 @@ AppBuilder build_app(const ClusterContext& cluster, model::DeclId app, Diagnosti
   build_command(builder);
   build_resources(builder);
   build_docker_options(builder);
+  build_host_entries(builder);
   build_ports(builder);
   build_volumes(builder);
   build_env(builder);

@@ -8,6 +8,7 @@
 #include "compiler/images/deployed_reference.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/model/topology/task_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
@@ -158,6 +159,12 @@ void put_job_options(JobBuilder& builder) {
   }
 }
 
+void put_host_entries(JobBuilder& builder) {
+  for (const auto& entry : topology::task_host_entries(builder.model, builder.declaration, "nomad")) {
+    append(builder.config, "extra_hosts", Document::joined(entry.to_text(), entry.origins));
+  }
+}
+
 /// Writes each file of `config` with a template that has no actions, and mounts it.
 void put_config_files(JobBuilder& builder) {
   const auto config = builder.workload.config();
@@ -284,6 +291,7 @@ void build_driver(JobBuilder& builder) {
   put_container_options(builder);
   put_logging(builder);
   put_job_options(builder);
+  put_host_entries(builder);
   put_mounts(builder);
   put_config_files(builder);
 }

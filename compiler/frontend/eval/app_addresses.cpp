@@ -227,10 +227,6 @@ bool explain_address(Evaluator& ev, const Value& value, const Frame& frame,
   } else if (is_app) {
     LazyClusterReader cluster(ev, id, diagnostic.span);
     topology::explain_app_address(cluster, {.app = id, .port = port}, diagnostic);
-  } else if (reader == schema::BlockType::app) {
-    // The name of a service, which is the host of `endpoint`, does not resolve in the tasks of an app.
-    diagnostic.with_hint(
-        fmt::format(R"(write `join({}.endpoints, ",")`, which has "HOST:PORT" for each host)", path));
   } else {
     diagnostic.with_hint(fmt::format(R"(write `{}.endpoint`, which is "HOST:PORT")", path));
   }

@@ -40,19 +40,19 @@ bool is_links(schema::FieldId field) {
 
 /// Returns whether a process can take a host name from the field, unlike from a label or a path.
 bool configures_process(schema::FieldId field) {
-  constexpr std::array<std::string_view, 11> names = {"env",        "settings", "entrypoint", "args",
-                                                      "command",    "config",   "health",     "steps",
-                                                      "build_args", "upgrade",  "checks"};
-  return std::ranges::count(names, schema::info(field).name) > 0;
+  constexpr auto names = std::to_array<std::string_view>({"env", "settings", "entrypoint", "args", "cmd",
+                                                          "command", "config", "health", "health_checks",
+                                                          "steps", "build_args", "upgrade", "checks"});
+  const auto name = schema::info(field).name;
+  const bool is_raw_block = schema::traits_of(name).name == name;  // of a scheduler
+  return is_raw_block || std::ranges::count(names, name) > 0;
 }
 
 /// Returns whether the field can make a container connect to an address.
 bool can_hold_address(schema::FieldId field) {
-  constexpr auto names = std::to_array<std::string_view>({"drift_check", "leader_check", "extra_hosts", "dns",
-                                                          "route", "tls", "haproxy", "cmd", "health_checks"});
-  const auto name = schema::info(field).name;
-  const bool is_raw_block = schema::traits_of(name).name == name;  // of a scheduler
-  return configures_process(field) || is_raw_block || std::ranges::count(names, name) > 0;
+  constexpr auto names = std::to_array<std::string_view>(
+      {"drift_check", "leader_check", "extra_hosts", "dns", "route", "tls", "haproxy"});
+  return configures_process(field) || std::ranges::count(names, schema::info(field).name) > 0;
 }
 
 /// Reading a value orders only what runs on hosts. On a scheduler, it would make one job trigger another.

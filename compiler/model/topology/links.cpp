@@ -16,18 +16,6 @@ namespace {
 using model::Model;
 using model::ServiceView;
 
-/// Returns the span of the first setting that uses the name of `target` as a host, or an unknown span.
-Span find_mention(const std::vector<Setting>& settings, ServiceView target) {
-  for (const auto& setting : settings) {
-    if (setting.text.find(target->name) != std::string::npos) {
-      for (const auto word : words_in(setting.text)) {
-        if (word == target->name && is_used_as_host(setting, word, target)) return setting.span;
-      }
-    }
-  }
-  return {};
-}
-
 /// Returns the service that an edge leads to, or an absent view if its name cannot resolve at all.
 ServiceView target_of(const Model& model, const model::Edge& edge) {
   if (model[edge.to].kind == schema::BlockType::proxy) {
@@ -40,19 +28,13 @@ ServiceView target_of(const Model& model, const model::Edge& edge) {
   return is_service ? model::as<ServiceView>(model[edge.to]) : ServiceView();
 }
 
-/// Returns whether `target` runs on a host of the same name, which the container already resolves.
-bool is_named_like_host(const Model& model, ServiceView target) {
-  return std::ranges::any_of(target.on(), [&](auto host) { return model.hosts[*host].name == target->name; });
-}
-
 std::optional<Link> link_of(const Model& model, const model::Edge& edge,
                             const std::vector<Setting>& settings) {
   const auto client = model::as<ServiceView>(model[edge.from]);
   const auto target = target_of(model, edge);
   if (!client || !target || client.network() == "none") return std::nullopt;
-  const auto mention = find_mention(settings, target);
-  if (const auto use = mention.known() ? mention : edge.name_use; use.known()) {
-    if (is_named_like_host(model, target) && !has_private_port(target)) return std::nullopt;
+  if (const auto use = find_name_use(edge, target, settings); use.known()) {
+    if (is_reached_by_host_name(model, target)) return std::nullopt;
     return Link{target, use, true};
   }
   for (const auto entry : model::order_entries(client)) {

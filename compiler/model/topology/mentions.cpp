@@ -4,6 +4,7 @@
 #include <array>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
@@ -82,15 +83,18 @@ std::vector<Setting> settings_of(const model::Model& model, model::ServiceView s
 }
 
 std::vector<Setting> task_settings_of(const model::Model& model, const model::Declaration& workload) {
-  const auto app = model::as<model::AppView>(workload);
-  if (!app) {
-    const auto service = model::as_service(workload);
-    return settings_of(model, model::ServiceView(service));
-  }
   std::vector<Setting> all;
-  for (const auto* value : {app.env().raw(), app.cmd().raw(), app.args().raw(), app.health().raw(),
-                            app.config().raw(), app.marathon().raw(), app.nomad().raw()}) {
-    collect(model, "", AnyView(value), all);
+  const auto add = [&](std::initializer_list<const model::Value*> values) {
+    for (const auto* value : values) collect(model, "", AnyView(value), all);
+  };
+  if (const auto app = model::as<model::AppView>(workload)) {
+    add({app.env().raw(), app.cmd().raw(), app.args().raw(), app.health().raw(), app.health_checks().raw(),
+         app.config().raw(), app.marathon().raw(), app.nomad().raw(), app.kubernetes().raw()});
+  } else {
+    const auto service = model::as_service(workload);
+    const model::JobView job(workload);
+    all = settings_of(model, model::ServiceView(service));
+    add({job.nomad().raw(), job.kubernetes().raw()});
   }
   return all;
 }
@@ -141,6 +145,22 @@ bool is_used_as_host(const Setting& setting, std::string_view word, model::Workl
   if (!after.starts_with(':') || before.ends_with('/')) return false;
   const auto port = parse_integer(after.substr(1, after.find_first_not_of("0123456789", 1) - 1));
   return port && may_be_port_of(target, *port);
+}
+
+Span find_name_use(const model::Edge& edge, model::ServiceView target, const std::vector<Setting>& settings) {
+  for (const auto& setting : settings) {
+    if (setting.text.find(target->name) != std::string::npos) {
+      for (const auto word : words_in(setting.text)) {
+        if (word == target->name && is_used_as_host(setting, word, target)) return setting.span;
+      }
+    }
+  }
+  return edge.name_use;
+}
+
+bool is_reached_by_host_name(const model::Model& model, model::ServiceView service) {
+  const auto has_its_name = [&](auto host) { return model.hosts[*host].name == service->name; };
+  return std::ranges::any_of(service.on(), has_its_name) && !has_private_port(service);
 }
 
 }  // namespace herdc::topology

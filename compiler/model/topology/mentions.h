@@ -38,4 +38,12 @@ std::vector<MentionedEndpoint> endpoints_in(std::string_view text);
 /// in `DB_HOST=db`, `-h db`, `db:5432` or a URL such as `postgres://user@db/shop`.
 bool is_used_as_host(const Setting& setting, std::string_view word, model::Workload target);
 
+/// Returns the place at which the reader of `edge` uses the name of `target` as a host: one of its
+/// `settings`, or else the read of the name. Returns an unknown span if there is none.
+Span find_name_use(const model::Edge& edge, model::ServiceView target, const std::vector<Setting>& settings);
+
+/// Returns whether the name of `service` needs no link, because it is that of a host which publishes its
+/// ports.
+bool is_reached_by_host_name(const model::Model& model, model::ServiceView service);
+
 }  // namespace herdc::topology

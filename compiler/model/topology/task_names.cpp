@@ -1,0 +1,154 @@
+#include "compiler/model/topology/task_names.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/tables.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
+
+namespace herdc::topology {
+namespace {
+
+using HostsByName = std::map<std::string, model::HostId, std::less<>>;
+
+/// Returns the hosts that a word in a setting can name. The cluster's own take precedence over those of other
+/// clusters, and on Kubernetes the name of an app leads to that app.
+HostsByName nameable_hosts(const model::Model& model) {
+  HostsByName hosts;
+  for (model::HostId id{0}; id.index < model.hosts.size(); ++id.index) {
+    const auto& host = model.hosts[id];
+    if (!hosts.contains(host.name) || model[host.machines].in_use) hosts[host.name] = id;
+  }
+  for (const auto app : model::all<model::AppView>(model)) {
+    if (model::engine_with(model, *app, &schema::EngineTraits::has_task_network) != nullptr)
+      hosts.erase(app->name);
+  }
+  return hosts;
+}
+
+model::Typed<model::DeclId> image_of_tasks(const model::Declaration& workload) {
+  const auto job = model::as<model::JobView>(workload);
+  return job ? job.image() : model::AppView(workload).image();
+}
+
+model::Typed<std::string> network_of_tasks(const model::Declaration& workload) {
+  const auto job = model::as<model::JobView>(workload);
+  return job ? job.network() : model::AppView(workload).network();
+}
+
+/// Returns the edges from `reader` to services that are not jobs.
+std::vector<const model::Edge*> edges_to_services(const model::Model& model, model::DeclId reader) {
+  auto edges = model::edges_from(model, reader);
+  std::erase_if(edges, [&](const model::Edge* edge) {
+    const auto& target = model[edge->to];
+    return target.kind != schema::BlockType::service || !target.in_use || model.jobs.contains(edge->to);
+  });
+  return edges;
+}
+
+/// Returns the edges from the images of `workload` to services.
+std::vector<const model::Edge*> reads_of_images(const model::Model& model,
+                                                const model::Declaration& workload) {
+  std::vector<const model::Edge*> edges;
+  for (const auto image : model::image_lineage(model, image_of_tasks(workload).value_or({}))) {
+    std::ranges::copy(edges_to_services(model, image), std::back_inserter(edges));
+  }
+  return edges;
+}
+
+std::vector<Link> find_task_links(const model::Model& model, const model::Declaration& workload,
+                                  const std::vector<Setting>& settings) {
+  auto edges = edges_to_services(model, model.id_of(workload));
+  std::ranges::copy(reads_of_images(model, workload), std::back_inserter(edges));
+  std::vector<Link> links;
+  std::set<model::DeclId> linked;
+  for (const auto* edge : edges) {
+    const model::ServiceView target(model[edge->to]);
+    const auto use = find_name_use(*edge, target, settings);
+    if (use.known() && !is_reached_by_host_name(model, target) && linked.insert(edge->to).second) {
+      links.push_back({target, use, true});
+    }
+  }
+  return links;
+}
+
+/// Returns the names that the source resolves itself: with `extra_hosts`, or with "NAME:ADDRESS" in a raw
+/// block.
+std::set<std::string> names_with_own_entry(const model::Declaration& workload,
+                                           const std::vector<Setting>& settings) {
+  static const Regex entry(R"([^:]+:(\d+\.\d+\.\d+\.\d+|host-gateway))");
+  std::set<std::string> names;
+  for (const auto& [name, address] : model::as<model::JobView>(workload).extra_hosts()) names.insert(name);
+  for (const auto& setting : settings) {
+    const bool is_entry = setting.name == "value" || setting.name.empty();
+    if (is_entry && entry.matches(setting.text)) names.insert(setting.text.substr(0, setting.text.find(':')));
+  }
+  return names;
+}
+
+/// With the host's network, Docker copies the agent's /etc/hosts, in which prepare.sh lists the cluster.
+bool inherits_cluster_hosts(const model::Model& model, const model::Declaration& workload,
+                            std::string_view engine) {
+  if (network_of_tasks(workload) != "host") return false;
+  const auto engine_of_pools = schema::traits_of(engine).uses_mesos ? schema::default_engine : engine;
+  return !model::of_kind_on(model, schema::BlockType::slaves, engine_of_pools).empty();
+}
+
+}  // namespace
+
+bool has_tasks(const model::Declaration& declaration) {
+  return declaration.kind == schema::BlockType::app || model::scheduler_of(declaration).valid();
+}
+
+bool accepts_host_entries(const model::Declaration& workload) {
+  const auto app = model::as<model::AppView>(workload);
+  return (!app || runs_in_docker(app)) && network_of_tasks(workload) != "none";
+}
+
+std::vector<Link> task_links_of(const model::Model& model, const model::Declaration& workload) {
+  if (!accepts_host_entries(workload)) return {};
+  return find_task_links(model, workload, task_settings_of(model, workload));
+}
+
+std::vector<HostEntry> task_host_entries(const model::Model& model, const model::Declaration& workload,
+                                         std::string_view engine) {
+  if (!accepts_host_entries(workload)) return {};
+  const auto settings = task_settings_of(model, workload);
+  std::map<std::string, std::vector<HostEntry>> by_name;
+  const auto add = [&](const std::string& name, const model::Host& host, Span use) {
+    if (!host.address.empty()) by_name[name].push_back({name, host.address, {use, host.span}});
+  };
+
+  for (const auto& link : find_task_links(model, workload, settings)) {
+    for (const auto id : link.target.on()) add(link.target->name, model.hosts[*id], link.span);
+  }
+
+  const bool has_own_hosts = inherits_cluster_hosts(model, workload, engine);
+  const auto add_host = [&](model::HostId id, Span use) {
+    const auto& host = model.hosts[id];
+    const bool is_inherited = has_own_hosts && model[host.machines].in_use;
+    if (!is_inherited && !by_name.contains(host.name)) add(host.name, host, use);
+  };
+  const auto hosts = model::derived(model, &nameable_hosts);
+  for (const auto& setting : settings) {
+    for (const auto word : words_in(setting.text)) {
+      if (const auto host = hosts->find(word); host != hosts->end()) add_host(host->second, setting.span);
+    }
+  }
+  for (const auto* edge : reads_of_images(model, workload)) {
+    for (const auto id : model.hosts_of(edge->to)) add_host(id, edge->span);
+  }
+
+  if (by_name.empty()) return {};
+  for (const auto& name : names_with_own_entry(workload, settings)) by_name.erase(name);
+  std::vector<HostEntry> entries;
+  for (auto& [name, own] : by_name) std::ranges::move(own, std::back_inserter(entries));
+  return entries;
+}
+
+}  // namespace herdc::topology
