@@ -25,6 +25,14 @@ int run_status(const Options& options, Environment& environment) {
                                          count_noun(outdated->size(), "image"),
                                          join(keys_of(*outdated), ", "));
         }
+        for (const auto& launcher : remote.scope().cluster.launchers) {
+          if (launcher.hosts.empty() && !launcher.workloads.empty()) {
+            environment.err << fmt::format(
+                "note: the apps on {} are not shown, because it has no hosts; use --launch-host and "
+                "--launch-option\n",
+                launcher.name);
+          }
+        }
         const auto hosts = remote.hosts();
         auto scope = hosts.scope;
         scope.reported_addresses = deploy::query_addresses(hosts);
