@@ -13,6 +13,7 @@
 #include "compiler/model/start_order.h"
 #include "compiler/model/topology/app_addresses.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
@@ -198,18 +199,31 @@ class HostNameCheck {
     }
   }
 
-  /// Returns whether `target` has a Service of its own name in the only namespace in which `client` runs.
-  bool is_in_search_path(const Declaration& client, Workload target) const {
+  /// Returns whether `text` leads to a port of the Service of `target`, which the pods in its namespace find
+  /// by its name.
+  bool names_own_service(const Declaration& client, std::string_view text, Workload target) const {
     const auto app = model::as<AppView>(*target);
     const auto schedulers = model::schedulers_of(client);
-    return app && !app.group() && !app.ports().empty() && schedulers.size() == 1 &&
-           contains(model::schedulers_of(*app), schedulers.front()) &&
-           model::engine_with(model_, client, &schema::EngineTraits::has_task_network) != nullptr;
+    if (!app || app.group() || app.ports().empty() || schedulers.size() != 1 ||
+        !contains(model::schedulers_of(*app), schedulers.front()) ||
+        model::engine_with(model_, client, &schema::EngineTraits::has_task_network) == nullptr) {
+      return false;
+    }
+    std::set<std::int64_t> numbers;
+    for (const auto& [name, number] : topology::pod_ports(app.ports())) {
+      numbers.insert(app.ports()[name].service().value_or(number));
+    }
+    return std::ranges::all_of(topology::endpoints_in(text), [&](const auto& endpoint) {
+      return endpoint.host != app->name || numbers.contains(endpoint.port);
+    });
   }
 
   void check_workload_name(const Declaration& workload, const Setting& setting, std::string_view word,
                            Workload target) {
-    if (!topology::is_used_as_host(setting, word, target) || is_in_search_path(workload, target)) return;
+    if (!topology::is_used_as_host(setting, word, target) ||
+        names_own_service(workload, setting.text, target)) {
+      return;
+    }
     const auto client = model::as<ServiceView>(workload);
     const bool is_own = &workload == &*target;
     if (is_own && (word == setting.text || client.network() == "bridge")) return;

@@ -25,8 +25,9 @@ HostsByName nameable_hosts(const model::Model& model) {
     if (!hosts.contains(host.name) || model[host.machines].in_use) hosts[host.name] = id;
   }
   for (const auto app : model::all<model::AppView>(model)) {
-    if (model::engine_with(model, *app, &schema::EngineTraits::has_task_network) != nullptr)
+    if (model::engine_with(model, *app, &schema::EngineTraits::has_task_network) != nullptr) {
       hosts.erase(app->name);
+    }
   }
   return hosts;
 }

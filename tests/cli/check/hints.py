@@ -166,8 +166,8 @@ class Hints(Case):
 
     def test_the_address_of_a_service_in_an_app(self):
         self.follow("slaves cows from pool {}\nservice db from small-service {}\n"
-                    "app it from small-app { env { DB = db.ports.http.endpoint } }",
-                    "db.ports.http.endpoint", "`(.*?)`", code="HERD4153")
+                    'app it from small-app { env { DB = "http://db" } }',
+                    '"http://db"', "`(.*?)`", code="HERD4153")
 
     def test_a_keyword_in_place_of_a_field(self):
         self.follow(ROUTE % 'allow = ["10.0.0.0/8"]', "allow", "did you mean `(.*?)`")
