@@ -19,7 +19,7 @@ foreach(file IN LISTS cases)
   endif()
   set(command ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${name})
   if(name STREQUAL deploy-mesos) # each section takes over an hour
-    foreach(section IN ITEMS production failures)
+    foreach(section IN ITEMS production app failures)
       herdc_test(scenarios/${name}/${section} NEEDS herdc ${options} COMMAND ${command} ${section})
     endforeach()
   else()

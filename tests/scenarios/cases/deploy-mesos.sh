@@ -223,4 +223,4 @@ assert_logins() {
     "$(console mesos /master/frameworks | jq -r '[.frameworks[] | select(.active).principal] | sort | join(" ")')"
 }
 
-sections production failures
+sections production app failures
