@@ -58,8 +58,9 @@ void add_module(artifact::Tree& tree, std::string_view module, const model::Decl
   const auto add = [&](const std::string& path, const embedded::File& source) {
     tree.add(artifact::built_in(path, "cluster " + cluster.name, source.bytes, source.sha256, cluster.span));
   };
-  if (!tree.artifacts.contains(entry_point))
+  if (!tree.artifacts.contains(entry_point)) {
     add(entry_point, find_file(embedded::runtime_files, "import.sh"));
+  }
   for (const auto& folder : folders_for(module)) {
     const auto path = linked_path(folder);
     if (!tree.artifacts.contains(path)) add(path, find_file(embedded::linked_runtime, folder + ".sh"));

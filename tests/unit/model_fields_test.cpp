@@ -25,8 +25,9 @@ TEST_CASE("fields stay in schema order, and the last value of each one counts") 
 
   Entries found;
   for (const auto& row : schema::all_fields()) {
-    if (const auto* entry = fields.find(row.id))
+    if (const auto* entry = fields.find(row.id)) {
       found.emplace_back(row.id, *entry->value.get<std::int64_t>());
+    }
   }
   CHECK(found == listed);
 }

@@ -58,8 +58,9 @@ Result<ImageName> parse_image_name(std::string_view text) {
   // A counted repetition makes a pattern slow to compile, so the length is checked separately.
   static const Regex tag_grammar("\\w[\\w.-]*");
   if (text.empty()) return Failure{"it is empty"};
-  if (is_sha256_digits(text) || is_sha256_digest(text))
+  if (is_sha256_digits(text) || is_sha256_digest(text)) {
     return Failure{"an image ID does not name a repository"};
+  }
   ImageName name;
   if (const auto at = text.find('@'); at != std::string_view::npos) {
     name.digest = text.substr(at + 1);

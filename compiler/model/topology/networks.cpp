@@ -21,8 +21,9 @@ std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
     if (end == std::string_view::npos) return std::nullopt;
     std::uint8_t octet = 0;
     const auto [rest, error] = std::from_chars(text.data(), text.data() + end, octet);
-    if (error != std::errc() || rest != text.data() + end || (end > 1 && text.front() == '0'))
+    if (error != std::errc() || rest != text.data() + end || (end > 1 && text.front() == '0')) {
       return std::nullopt;
+    }
     number = number << 8 | octet;
     text.remove_prefix(std::min(end + 1, text.size()));
   }
