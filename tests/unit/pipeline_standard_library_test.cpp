@@ -47,6 +47,13 @@ TEST_CASE("a module in a default is loaded only for a block that may need it") {
   CHECK_FALSE(user.has_loaded("kea"));
 }
 
+TEST_CASE("the usual base of a Dockerfile is loaded before any Dockerfile is read") {
+  LibraryUser user;
+  user.compile("");
+  CHECK(user.has_loaded("debian"));
+  CHECK_FALSE(user.has_loaded("haproxy"));
+}
+
 TEST_CASE("a template can name a module") {
   LibraryUser user;
   user.files.add("motd", "\\(std.ruby.image.name)\n");

@@ -300,7 +300,8 @@ StandardModules parse_modules(std::set<std::string> wanted, const ModuleSources&
 
 /// Returns the modules of the standard library that the project and its packages need.
 std::set<std::string> needed_modules(const Program& program, const DefaultModules& defaults) {
-  std::set<std::string> names;
+  // Many projects name this small module only in a Dockerfile, and would otherwise be evaluated twice.
+  std::set<std::string> names = {"debian"};
   const auto add = [&](const ast::File& file) { add_needed_modules(file, defaults, names); };
   std::ranges::for_each(program.files, add);
   for (const auto& [root, package] : program.packages) std::ranges::for_each(package.files, add);
