@@ -29,3 +29,10 @@ TEST_CASE("invalid image references are rejected") {
   CAPTURE(written);
   CHECK_FALSE(parse_image_name(written).ok());
 }
+
+TEST_CASE("a tag has at most 128 bytes, and a digest exactly 64 lowercase digits") {
+  CHECK(parse_image_name("a:" + std::string(128, 't')).ok());
+  CHECK_FALSE(parse_image_name("a:" + std::string(129, 't')).ok());
+  CHECK_FALSE(parse_image_name("a@sha256:" + std::string(65, 'a')).ok());
+  CHECK_FALSE(parse_image_name("a@sha256:" + std::string(64, 'A')).ok());
+}
