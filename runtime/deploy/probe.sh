@@ -3,8 +3,8 @@
 #
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
-# leader check. Several run at once, because each may wait for a health check. Meanwhile, another fork compares the
-# set-up, and this process examines the host.
+# leader check. Several run at once, because each may wait for a health check. Meanwhile, one more fork compares the
+# set-up, and another examines the host.
 import common/capture common/files common/lists common/messages common/outcomes common/paths
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/facts host/firewall host/inventory host/isolation host/memory host/records host/space host/takeover
@@ -21,7 +21,7 @@ probed_names=()       # all services whose scripts have run
 # probe OWNER BREAK RELEASE_ID [--checks] KIND:RESOURCE=COMMAND...: takes the lock unless OWNER is empty, and runs each
 # COMMAND, which is a generated script with its options, quoted for a shell. --checks adds the checks of outcomes.
 probe() {
-  local owner=$1 breakable=$2 entry
+  local owner=$1 breakable=$2 entry host_probe status=0
   local -a claims=()
   export HERD_RELEASE=$releases/$3
   shift 3
@@ -47,9 +47,12 @@ probe() {
   report_os
   report_tunnel ${probe_runs_checks:+--checks}
   run_probe_commands "$@"
-  print_host_reports >"$work/host.reports" # they follow those of the forks
+  print_host_reports >"$work/host.reports" & # its failure must neither leave the other forks behind nor drop reports
+  host_probe=$!
   finish_probes 0
-  cat -- "$work/host.reports" >&"$report_fd"
+  wait "$host_probe" || status=$?
+  cat -- "$work/host.reports" >&"$report_fd" || true # the connection may have been lost
+  return "$status"
 }
 
 # Performs the take-over on a copy of the records, so that the scripts report as if it had happened.

@@ -81,6 +81,14 @@ assert_call_count() { assert_equal "$1: $2" "$1: $(calls "$1" | wc -l)"; }
   assert_output $'{"met":"ops"}\n{"met":"web"}\n{"kind":"container"'
 }
 
+@test "if the examination of the host fails, the probe still waits for the scripts, prints all reports, and fails" {
+  stub df 'echo "1 ( 1 1"'
+  probe --checks "${ALL[0]}"
+  assert_status 1
+  assert_report_has service web '"action":"keep"'
+  assert_output '"kind":"container"'
+}
+
 @test "a script that fails is reported, without its secrets, and the others still run" {
   local kind entries=()
   write_file "$WORK/secrets/key" hunter2
