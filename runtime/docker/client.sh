@@ -21,7 +21,7 @@ log_docker_errors() {
   fi
 }
 
-# print_engine_field FIELD: prints a field of `docker version`, after any warnings and errors. The timeout catches a
+# print_engine_field FIELD: prints a field of `docker version`, with any warnings and errors. The timeout catches a
 # hung dockerd, which accepts connections but never responds.
 print_engine_field() { timeout 20 docker version --format "{{.Server.$1}}" 2>&1 </dev/null; }
 
@@ -49,11 +49,16 @@ note_docker_response() { docker_has_responded=yes; }
 
 # require_engine_field FIELD: returns a field of `docker version` in REPLY. Exits unless the engine responds.
 require_engine_field() {
-  local output
+  local output line
   require_docker_client
   output=$(print_engine_field "$1") || die_without_docker "${output#$'\n'}" # the template prints an empty line
   docker_has_responded=yes
-  REPLY=${output##*$'\n'}
+  REPLY=''
+  while read -r line; do
+    if [[ -n $line && $line != *' '* ]]; then # the client may also warn afterwards, as when it closes an SSH connection
+      REPLY=$line
+    fi
+  done <<<"$output"
 }
 
 # Exits unless the engine responds.

@@ -95,6 +95,12 @@ check_client() { # RULE CODE STATUS TEXT
 END
 }
 
+@test "a warning of the client is not taken for the engine's architecture" {
+  on_docker 'version *' 'echo "a warning" >&2; echo arm64; echo "another warning" >&2; exit'
+  run_bash images/engine 'connect_to_engine; echo "$engine_architecture"'
+  assert_equal arm64 "$stdout"
+}
+
 @test "limits are converted to the units of docker inspect, and back" {
   run_bash docker/flags '
     for flag in memory=1536m memory=2048g memory=1000b memory= cpus=0.25 cpus=10 cpus= restart= restart=always; do
