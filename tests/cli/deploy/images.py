@@ -8,7 +8,7 @@ import unittest
 from fake_hosts import COMMIT, IMAGES, Remote
 from herdc import main
 
-CHANGING_COMMANDS = ("build", "load", "pull", "push", "tag")
+QUERY = re.compile(r"^buildx version|{{\S")  # the others have a template, which may span lines
 
 
 class Images(Remote):
@@ -148,11 +148,16 @@ class Images(Remote):
         self.assertIn(COMMIT, result.out)
         self.assert_no_change()
 
+    def assert_only_prepared(self):
+        """Checks that Docker was only queried, and that no copy of a context is left."""
+        self.assertEqual([line for line in self.docker() if not QUERY.search(line)], [])
+        self.assertEqual(list((self.state / "tmp").iterdir()), [])
+
     def test_hosts_are_checked_before_the_build(self):
         self.version("1")
         self.answer("identify", status=255)
         result = self.deploy(code=1)
-        self.assertEqual(self.docker(CHANGING_COMMANDS), [])
+        self.assert_only_prepared()
         self.assertNotRegex(result.out + result.err, "Build|not built")
 
     def test_a_build_is_prepared_while_the_hosts_are_checked(self):
@@ -181,7 +186,7 @@ class Images(Remote):
             "#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
         result = self.herdc("deploy", "--yes", **self.variables)
         self.assertIn("the registry ghcr.io rejects the user ci", result.err)
-        self.assertEqual(self.docker(CHANGING_COMMANDS), [])
+        self.assert_only_prepared()
 
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")
