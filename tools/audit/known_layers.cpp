@@ -1,5 +1,10 @@
 #include "tools/audit/known_layers.h"
 
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
 #include "compiler/model/lock/lock.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/platform/disk.h"
@@ -9,6 +14,7 @@ namespace herdc::tools {
 namespace {
 
 constexpr std::uint64_t max_layer_summary_bytes = 4U << 20U;
+constexpr std::size_t kept_layer_summaries = 1000;
 
 std::string layer_file_name(const std::string& diff_id) {
   return diff_id.substr(diff_id.find(':') + 1);
@@ -39,6 +45,23 @@ std::optional<oci::LayerFiles> parse_layer_summary(const std::string& text) {
                          .session_files = summary->texts_at("session_files")};
 }
 
+void remove_oldest_layer_summaries(const std::string& path) {
+  const auto directory = platform::Directory::open(path + "/.");
+  if (!directory) return;
+  const auto names = directory->names();
+  if (!names || names->size() <= kept_layer_summaries) return;
+
+  std::vector<std::pair<std::int64_t, std::string>> files;  // the time of writing, and the name
+  for (const auto& name : *names) {
+    const auto entry = directory->entry(name);
+    if (entry && sema::is_digest("sha256:" + name)) files.emplace_back(entry->changed, name);
+  }
+  std::ranges::sort(files);
+  for (std::size_t i = 0; i + kept_layer_summaries < files.size(); ++i) {
+    (void)directory->remove_file(files[i].second);
+  }
+}
+
 }  // namespace
 
 KnownLayers::KnownLayers(const platform::Environment& environment) : passed_(environment) {
@@ -58,6 +81,7 @@ std::optional<oci::LayerFiles> KnownLayers::find(const std::string& diff_id) con
 
 void KnownLayers::add(const oci::Image& image) {
   if (directory_.empty() || !image.inconsistency.empty()) return;
+  remove_oldest_layer_summaries(directory_);  // first, so that those of this image are written again
   for (std::size_t i = 0; i < image.layers.size(); ++i) {
     const auto& diff_id = image.config.diff_ids[i];
     if (find(diff_id)) continue;

@@ -168,6 +168,13 @@ class Layers(Remote):
         self.assertIn("HERD8002", self.record(code=1))
         self.assertFalse(self.summary_of(pet.diff_ids[1]).exists())
 
+    def test_only_the_newest_summaries_are_kept(self):
+        oldest, *_, newest = [self.write(self.summary_of(f"sha256:{number:064x}"), "") for number in range(1100)]
+        image = self.image({"app": b"1"}, base(tar({"small": b"1"})))
+        self.remember(image)
+        self.assertEqual(len(list(newest.parent.iterdir())), 1000 + len(image.layers))
+        self.assertEqual([oldest.exists(), newest.exists()], [False, True])
+
     def test_a_wrong_answer_of_the_engine_or_the_registry_leads_to_an_export(self):
         honest, pet = self.image({"app": b"1"}), self.image(HISTORY)
         self.remember(honest)
