@@ -156,12 +156,18 @@ class Images(Remote):
     def test_hosts_are_checked_before_the_build(self):
         self.version("1")
         self.answer("identify", status=255)
+        before = self.files()
+        self.deploy(code=1)
+        self.assertEqual((self.files(), self.docker()), (before, []))
+
+        self.run_command("build")
         result = self.deploy(code=1)
         self.assert_only_prepared()
         self.assertNotRegex(result.out + result.err, "Build|not built")
 
     def test_a_build_is_prepared_while_the_hosts_are_checked(self):
         self.version("1")
+        self.run_command("build")
         self.answer("identify", shell="""
             timeout 20 sh -c 'until grep -q ^info "$STATE/docker.log"; do sleep 0.02; done' &&
             ! grep -q ^build "$STATE/docker.log"

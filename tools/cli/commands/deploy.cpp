@@ -121,7 +121,9 @@ class DeployCommand {
       }
       return *is_connected;
     };
-    const bool begins_with_build = may_build && !options_.dry_run && !checkout_.settings().signers;
+    // New generated files would be in the way of the `git pull` that a refusal may ask for.
+    const bool begins_with_build =
+        may_build && !options_.dry_run && !checkout_.settings().signers && checkout_.is_written();
     if (!begins_with_build && !connect()) return stop(exit_findings);
 
     int status = provide_files_and_images(connect) && connect()

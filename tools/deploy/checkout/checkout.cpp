@@ -211,7 +211,7 @@ bool Checkout::require_up_to_date() const {
 }
 
 bool Checkout::generate() {
-  if (is_in_memory_ || (is_lock_current() && is_generated())) return true;
+  if (is_written()) return true;
   run_->sink.take_since(0);  // the warnings have been printed
   const Wait wait(observer_.emit, "", "writing the generated files");
   const auto written = tools::write_generated(project_, *run_, settings_.output_directory);

@@ -73,6 +73,8 @@ class Checkout {
   /// builds, unless they are signed.
   bool require_up_to_date() const;
 
+  /// Returns whether `generate` has nothing to write.
+  bool is_written() const { return is_in_memory_ || (is_lock_current() && is_generated()); }
   /// Writes herd.lock and the generated files, if any is out of date.
   bool generate();
   /// Replaces the cluster's builds in herd.lock, and generates the files again.
