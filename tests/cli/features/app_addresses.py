@@ -146,7 +146,7 @@ class AppAddresses(Case):
 
     def test_the_solution_has_only_the_missing_parts(self):
         taken = "app other-api from small { ports { http = { service = 10000 } } }\n"
-        for attempt in "api.address", '"http://api:80"':
+        for attempt in "api.address", '"http://api:81"':  # on Kubernetes, port 80 would work
             for more, changes in ((MARATHON, 3), (MARATHON + ONE_HOST + taken, 2), (KUBERNETES, 1),
                                   (MARATHON + 'proxy edge { on = "ops1", route ":90" { to = api.ports.http } }\n', 1)):
                 with self.subTest(attempt=attempt, more=more):
