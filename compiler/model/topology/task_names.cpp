@@ -62,9 +62,26 @@ std::vector<const model::Edge*> reads_of_images(const model::Model& model,
   return edges;
 }
 
+/// Returns whether `settings` have `name` only as a part of longer words, such as `db.example.com` or
+/// `db-jobs`, which an entry for `name` does not resolve. `-hdb` is an option with the name as its value.
+bool is_only_in_longer_words(const std::string& name, const std::vector<Setting>& settings) {
+  bool is_found = false;
+  for (const auto& setting : settings) {
+    if (setting.text.find(name) == std::string::npos) continue;
+    is_found = true;
+    for (const auto word : words_in(setting.text)) {
+      if (word == name || (word.starts_with('-') && word.ends_with(name))) return false;
+    }
+  }
+  return is_found;
+}
+
 std::vector<Link> find_task_links(const model::Model& model, const model::Declaration& workload,
                                   const std::vector<Setting>& settings) {
   auto edges = edges_to_services(model, model.id_of(workload));
+  std::erase_if(edges, [&](const model::Edge* edge) {
+    return is_only_in_longer_words(model[edge->to].name, settings);
+  });
   std::ranges::copy(reads_of_images(model, workload), std::back_inserter(edges));
   std::vector<Link> links;
   std::set<model::DeclId> linked;

@@ -177,6 +177,15 @@ class Workloads(History):
                      port='allow_from = "10.0.0.0/22"')
         self.run_command("check")
 
+    def test_a_part_of_a_longer_name_is_no_address(self):
+        self.declare('env { URL = "https://\\(db.name).\\(cluster.domain)/", QUEUE = "\\(db.name)-jobs" }', SCHEDULED,
+                     port="publish = false")
+        self.run_command("build")
+        self.assertEqual([entry for workload in SCHEDULED for entry in self.host_entries(workload)], [])
+
+        self.declare('args = ["-h\\(db.name)"]', SCHEDULED, port="publish = false")
+        self.assertEqual(self.reported("HERD6090"), names(SCHEDULED))
+
     def test_the_name_of_an_app_resolves_only_on_its_kubernetes(self):
         self.declare('env { API = "http://api:8080" }',
                      more=AGENTS + f"app api {{ {SMALL}, on = kubernetes, ports {{ http = 8080 }} }}\n")
