@@ -130,7 +130,12 @@ bool accepts_host_entries(const model::Declaration& workload) {
 
 std::vector<Link> task_links_of(const model::Model& model, const model::Declaration& workload) {
   if (!accepts_host_entries(workload)) return {};
-  return find_task_links(model, workload, task_settings_of(model, workload));
+  const auto settings = task_settings_of(model, workload);
+  auto links = find_task_links(model, workload, settings);
+  if (links.empty()) return links;
+  const auto own = names_with_own_entry(workload, settings);
+  std::erase_if(links, [&](const Link& link) { return own.contains(link.target->name); });
+  return links;
 }
 
 std::vector<HostEntry> task_host_entries(const model::Model& model, const model::Declaration& workload,

@@ -186,6 +186,13 @@ class Workloads(History):
         self.declare('args = ["-h\\(db.name)"]', SCHEDULED, port="publish = false")
         self.assertEqual(self.reported("HERD6090"), names(SCHEDULED))
 
+    def test_an_own_entry_decides_where_a_name_leads(self):
+        jobs = [workload for workload in SCHEDULED if workload.kind == "job" and workload.engine == "kubernetes"]
+        self.declare('env { DB = db.ports.sql.endpoint }, extra_hosts { db = "10.0.0.7" }', jobs,
+                     port="publish = false")
+        self.run_command("build")
+        self.assertEqual([self.host_entries(job) for job in jobs], [["db:10.0.0.7"]] * len(jobs))
+
     def test_the_name_of_an_app_resolves_only_on_its_kubernetes(self):
         self.declare('env { API = "http://api:8080" }',
                      more=AGENTS + f"app api {{ {SMALL}, on = kubernetes, ports {{ http = 8080 }} }}\n")
