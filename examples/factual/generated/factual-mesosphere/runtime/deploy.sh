@@ -2107,11 +2107,12 @@ print_with_parents() {
 #
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
-# leader check. Several run at once, because each may wait for a health check.
+# leader check. Several run at once, because each may wait for a health check. Meanwhile, one more fork compares the
+# set-up, and another examines the host.
 
 readonly concurrent_probes=8
 
-probed_services=()    # "PID SERVICE" for each fork whose output has not been printed yet, the oldest first
+running_probes=()     # "PID KIND:RESOURCE" for each fork whose output has not been printed yet, the oldest first
 probe_needs_docker='' # `yes` if Docker is not installed yet, so that no container can be examined
 probe_runs_checks=''  # `yes` with --checks
 probed_names=()       # all services whose scripts have run
@@ -2119,7 +2120,7 @@ probed_names=()       # all services whose scripts have run
 # probe OWNER BREAK RELEASE_ID [--checks] KIND:RESOURCE=COMMAND...: takes the lock unless OWNER is empty, and runs each
 # COMMAND, which is a generated script with its options, quoted for a shell. --checks adds the checks of outcomes.
 probe() {
-  local owner=$1 breakable=$2 entry
+  local owner=$1 breakable=$2 entry host_probe status=0
   local -a claims=()
   export HERD_RELEASE=$releases/$3
   shift 3
@@ -2145,20 +2146,12 @@ probe() {
   report_os
   report_tunnel ${probe_runs_checks:+--checks}
   run_probe_commands "$@"
-  if [[ -z $probe_needs_docker ]]; then
-    read_volume_states
-    report_volume_states
-    report_containers
-    report_stray_timers
-    report_proxies
-    report_route_tables
-    if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
-      for_each_docker_directory check_space ''
-      check_isolation
-      check_firewall
-      check_memory "${probed_names[@]}"
-    fi
-  fi
+  print_host_reports >"$work/host.reports" & # its failure must neither leave the other forks behind nor drop reports
+  host_probe=$!
+  finish_probes 0
+  wait "$host_probe" || status=$?
+  cat -- "$work/host.reports" >&"$report_fd" || true # the connection may have been lost
+  return "$status"
 }
 
 # Performs the take-over on a copy of the records, so that the scripts report as if it had happened.
@@ -2175,7 +2168,7 @@ preview_take_over() {
 
 # --- Running the scripts ---
 
-# run_probe_commands KIND:RESOURCE=COMMAND...
+# run_probe_commands KIND:RESOURCE=COMMAND...: may return while forks are still running.
 run_probe_commands() {
   local entry subject
   local -a words
@@ -2189,18 +2182,26 @@ run_probe_commands() {
     subject=${entry%%=*}
     eval "words=(${entry#*=})"
     case $subject:$probe_needs_docker in
+      setup:*)
+        start_probe "$subject" "${words[@]}"
+        if [[ -z $has_inventory ]]; then # its report tells whether Docker is still to be installed
+          finish_probes 0
+        fi
+        ;;
       service:*:yes | members:*:yes) ;;
-      service:*) start_service_probe "${subject#*:}" "${words[@]}" ;;
+      service:*)
+        start_probe "$subject" "${words[0]}" ${probe_runs_checks:+--checks} "${words[@]:1}"
+        probed_names+=("${subject#*:}")
+        ;;
       members:*) examine "$subject" "${words[@]}" ;;
       *)
-        finish_service_probes 0
+        finish_probes 0
         if [[ $subject != launcher:* ]] || has_launched "${subject#*:}"; then
           examine "$subject" "${words[@]}"
         fi
         ;;
     esac
   done
-  finish_service_probes 0
 }
 
 # share_answers ENTRY...: runs the queries that each fork would otherwise repeat. After an error, the forks repeat the
@@ -2226,30 +2227,25 @@ examine() {
   keep_status collect run_with_json "$work/tree" "${@:2}"
   status=$REPLY
   print_examined "$1" "$status"
-  if [[ $captured_reports == *'"needs_docker":true'* ]]; then
-    probe_needs_docker=yes
-  fi
 }
 
-# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in the background.
-start_service_probe() {
-  finish_service_probes "$((concurrent_probes - 1))"
-  become_script "$work/tree" "$2" ${probe_runs_checks:+--checks} "${@:3}" \
-    </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
-  probed_services+=("$! $1")
-  probed_names+=("$1")
+# start_probe KIND:RESOURCE SCRIPT [OPTION...]: runs a script in the background.
+start_probe() {
+  finish_probes "$((concurrent_probes - 1))"
+  become_script "$work/tree" "${@:2}" </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
+  running_probes+=("$! $1")
 }
 
-# finish_service_probes COUNT: waits for the oldest forks and prints their reports, until at most COUNT are left.
-finish_service_probes() {
-  local pid name status
-  while ((${#probed_services[@]} > $1)); do
-    read -r pid name <<<"${probed_services[0]}"
-    probed_services=("${probed_services[@]:1}")
+# finish_probes COUNT: waits for the oldest forks and prints their reports, until at most COUNT are left.
+finish_probes() {
+  local pid subject status
+  while ((${#running_probes[@]} > $1)); do
+    read -r pid subject <<<"${running_probes[0]}"
+    running_probes=("${running_probes[@]:1}")
     status=0
     wait "$pid" || status=$?
-    read_captured "$work/probe.$name"
-    print_examined "service:$name" "$status"
+    read_captured "$work/probe.$subject"
+    print_examined "$subject" "$status"
   done
 }
 
@@ -2262,9 +2258,31 @@ print_examined() {
     report_string error "${error:-the script exited with status $status}"
     print_report "${subject%%:*}" "${subject#*:}"
   fi
+  if [[ $captured_reports == *'"needs_docker":true'* ]]; then
+    probe_needs_docker=yes
+  fi
 }
 
 # --- Reports about the host ---
+
+# Prints the reports that need Docker to the standard output.
+print_host_reports() (
+  [[ -z $probe_needs_docker ]] || return 0
+  stop_reports
+  start_reports
+  read_volume_states
+  report_volume_states
+  report_containers
+  report_stray_timers
+  report_proxies
+  report_route_tables
+  if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
+    for_each_docker_directory check_space ''
+    check_isolation
+    check_firewall
+    check_memory "${probed_names[@]}"
+  fi
+)
 
 report_files() {
   local link file=${layout[drained_servers]/<deployment>/$present_name}
@@ -2428,7 +2446,7 @@ serve_requests() {
   local handler=$1
   trap '' PIPE HUP
   exec {status_fd}>&1
-  share_docker_settings "$session_directory"
+  use_session_cache "$session_directory"
   # A release without services lacks these, even if it has runtime/service.sh to retire a host.
   if [[ -e $generated_directory/runtime/job.sh && -e $generated_directory/runtime/prepare.sh ]]; then
     import job/main prepare/main service/main

@@ -209,7 +209,6 @@ may_be_damaged() {
 docker_has_responded=''
 declare -gA docker_settings=() # the results of docker_setting
 engine_pid=''                  # the process of dockerd that they describe, if it is known
-settings_directory=''          # where the forks of a session leave those results for each other
 
 # docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() {
@@ -226,8 +225,11 @@ log_docker_errors() {
   fi
 }
 
-# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
-docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
+# print_engine_field FIELD: prints a field of `docker version`, with any warnings and errors. The timeout catches a
+# hung dockerd, which accepts connections but never responds.
+print_engine_field() { timeout 20 docker version --format "{{.Server.$1}}" 2>&1 </dev/null; }
+
+docker_version() { print_engine_field Version; }
 
 has_docker_client() { command -v docker >/dev/null; }
 
@@ -249,13 +251,25 @@ die_without_docker() {
 # Saves require_docker its call.
 note_docker_response() { docker_has_responded=yes; }
 
+# require_engine_field FIELD: returns a field of `docker version` in REPLY. Exits unless the engine responds.
+require_engine_field() {
+  local output line
+  require_docker_client
+  output=$(print_engine_field "$1") || die_without_docker "${output#$'\n'}" # the template prints an empty line
+  docker_has_responded=yes
+  REPLY=''
+  while read -r line; do
+    if [[ -n $line && $line != *' '* ]]; then # the client may also warn afterwards, as when it closes an SSH connection
+      REPLY=$line
+    fi
+  done <<<"$output"
+}
+
 # Exits unless the engine responds.
 require_docker() {
-  local output
+  local REPLY
   [[ -z $docker_has_responded ]] || return 0
-  require_docker_client
-  output=$(docker_version) || die_without_docker "${output#$'\n'}" # the template prints an empty line
-  docker_has_responded=yes
+  require_engine_field Version
 }
 
 # Waits for an engine that is restarting. Fails after a minute.
@@ -270,9 +284,6 @@ wait_for_docker() {
   log_error "Docker is not responding after $attempt attempts"
   return 1
 }
-
-# share_docker_settings DIRECTORY: the directory must be private, and last no longer than the session.
-share_docker_settings() { settings_directory=$1; }
 
 # docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
 # it runs once for each field.
@@ -292,16 +303,16 @@ docker_setting() {
 
 # read_docker_setting FIELD: does the same without the table. Forks share the fields that only a restart can change.
 read_docker_setting() {
-  local field=$1 file=''
-  if [[ -n $settings_directory && -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
-    file=$settings_directory/docker.$engine_pid.$field
+  local field=$1 key=''
+  if [[ -n $engine_pid && $field =~ ^(DockerRootDir|DriverStatus)$ ]]; then
+    key=docker.$engine_pid.$field
   fi
-  if [[ -s $file ]] && IFS= read -r REPLY <"$file"; then
+  if [[ -n $key ]] && find_cached "$key"; then
     return 0
   fi
   REPLY=$(exec timeout 60 docker info --format "{{.$field}}" </dev/null) || return
-  if [[ -n $file && -n $REPLY ]]; then # some clients print nothing and succeed if dockerd is not ready
-    echo "$REPLY" 2>/dev/null >"$file" || true
+  if [[ -n $key && -n $REPLY ]]; then # some clients print nothing and succeed if dockerd is not ready
+    set_cached "$key" "$REPLY"
   fi
 }
 
@@ -676,6 +687,7 @@ disable_restart() {
 rename_container() {
   local name=$1 new_name=$2
   local id=${container_named[$name]-}
+  set_cached "process.$name" '' # see processes.sh
   docker_quiet rename "$name" "$new_name" || return 1
   container_named[$name]=''
   container_named[$new_name]=$id
@@ -809,6 +821,21 @@ inspect_images() {
       digests | has_check | size | user | volumes) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
     esac
   done <<<"$details"
+}
+
+# expect_images NAME...: looks up several images with one call, as they usually all exist. Otherwise image_id_of asks
+# for each one later. Ignores an empty NAME.
+expect_images() {
+  local name
+  local -a unknown=()
+  for name in "$@"; do
+    if [[ -n $name && -z ${image_named[$name]-} ]]; then
+      unknown+=("$name")
+    fi
+  done
+  if ((${#unknown[@]} > 1)); then
+    inspect_images "${unknown[@]}" || true
+  fi
 }
 
 # image_id_of NAME: returns the engine's ID of an image in REPLY. Fails if there is no such image, and exits if Docker
@@ -1456,13 +1483,16 @@ print_bridge_address() {
 declare -gA main_processes=() # "PID CONTAINER_ID" for each name that find_main_process has asked Docker about
 
 # find_main_process NAME: returns the directory of a container's main process below /proc in REPLY. Fails unless the
-# container is running. Asks Docker only if no earlier answer names a process that is still in that container.
+# container is running. Asks Docker only if no earlier answer, also to another fork of the session, names a process that
+# is still in that container.
 find_main_process() {
   local name=$1 state pid id=${container_named[$1]-}
   if [[ -n ${main_processes[$name]-} ]]; then
     read -r pid id <<<"${main_processes[$name]}"
   elif [[ ${container[$id.state]-} == running ]]; then
     pid=${container[$id.pid]-}
+  elif [[ -z $id ]] && find_cached "process.$name"; then
+    read -r pid id <<<"$REPLY"
   fi
 
   if ! is_in_container "${pid-}" "$id"; then
@@ -1472,6 +1502,7 @@ find_main_process() {
     [[ $state == running ]] || return 1
     main_processes[$name]="$pid $id"
   fi
+  set_cached "process.$name" "$pid $id"
   REPLY=$system_root/proc/$pid
 }
 

@@ -295,9 +295,8 @@ architecture_tag=''     # the end of a tag that is specific to it: `-arm64`, or 
 has_containerd_store='' # see docker/images.sh
 
 connect_to_engine() {
-  require_docker
-  engine_architecture=$(docker version --format '{{.Server.Arch}}') ||
-    die "$could_not_run" "cannot determine the architecture of the Docker engine"
+  require_engine_field Arch
+  engine_architecture=$REPLY
   if [[ $engine_architecture != amd64 ]]; then
     architecture_tag=-$engine_architecture
   fi
@@ -395,10 +394,7 @@ locate_builds() {
     expected+=("${reference_of[$name]}" "$REPLY")
   done
 
-  # Usually all tags still exist, and one call finds them and their images. Otherwise each is looked up when needed.
-  if ((${#expected[@]} > 0)); then
-    inspect_images "${expected[@]}" || true
-  fi
+  expect_images "${expected[@]}" # this finds their IDs too
   for key in "${keys[@]}"; do
     if find_local_image "${reference_of[${key%@*}]}" "${built_id[$key]}" "${built_digest[$key]-}"; then
       built_engine_id[$key]=$REPLY
@@ -737,6 +733,20 @@ report_build_done() {
   report_build_step "$resource" 'done'
 }
 
+# ==== images/permission.sh ============================================================================================
+# Waiting for the caller. herdc starts the script while it is still checking the hosts, and then sets
+# HERD_AWAIT_PERMISSION. Until a line arrives on the standard input, the script runs no builder, contacts no registry
+# and passes no secret on.
+
+has_permission=''
+
+# Fails if the input ends without that line.
+await_permission() {
+  [[ -n ${HERD_AWAIT_PERMISSION-} && -z $has_permission ]] || return 0
+  read -r _ || return 1
+  has_permission=yes
+}
+
 # ==== images/cache.sh =================================================================================================
 # Limiting the build cache of a server to the records of the last two builds of each image.
 #
@@ -998,6 +1008,7 @@ run_builder() {
   if [[ $builder != buildah ]]; then # with this flag, it would not print the images of its steps
     arguments+=(--iidfile "$work/id")
   fi
+  await_permission || return
   pass_build_secrets arguments
   arguments+=(--file "$work/Dockerfile")
 
@@ -1037,6 +1048,7 @@ find_built_image() {
       fi
     fi
   fi
+  expect_images "$(<"$work/id")" "$selected_reference"
   find_local_image "$(<"$work/id")"
 }
 
@@ -1196,6 +1208,7 @@ provide_locked_build() {
   if [[ -n $is_dry_build ]]; then
     get_image=plan_image
   fi
+  await_permission || exit "$could_not_run"
   report_build_step "$selected_name" fetch
   "$get_image" "$selected_reference" "$locked_id" "$locked_digest" "$engine_architecture" ||
     die "$failed" "the build of $selected_name that herd.lock records is not available;" \
@@ -1242,6 +1255,7 @@ is_unpublished() {
 push_image() {
   local engine_id=$1 build_tag=$2 plain=$selected_reference$architecture_tag name
   local -a names=("$build_tag")
+  await_permission || exit "$could_not_run"
   report_build_step "$selected_name" push
   if [[ -n $is_dry_build ]]; then
     log "push ($plain)" # the ID in BUILD_TAG may not be known yet

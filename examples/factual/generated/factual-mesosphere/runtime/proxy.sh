@@ -13,11 +13,13 @@ add_runtime_file proxy/ask_proxy.pl <<'END_OF_RUNTIME_FILE'
 #
 # SOCKET is a relative path below ROOT, the root directory of a container. The container could replace any part of it
 # with a link to a socket of the host, such as Docker's. So this follows no link, like host/read_volume_file.pl, and
-# connects to the very entry that it has examined. Source: open(2) and proc(5).
+# connects to the very entry that it has examined. Source: open(2), proc(5) and unix(7).
+#
+# SOCKET_CONSTANTS has this platform's AF_UNIX, SOCK_STREAM and SHUT_WR. Loading them would triple the time of a call.
 use strict;
 use Fcntl qw(O_NOFOLLOW);
-use Socket qw(AF_UNIX SHUT_WR SOCK_STREAM pack_sockaddr_un);
 
+my ($AF_UNIX, $SOCK_STREAM, $SHUT_WR) = split ' ', $ENV{SOCKET_CONSTANTS};
 my $O_PATH = 010000000;
 my $over_limit = 124;
 my $max_line_bytes = 7000; # a line of commands must fit into HAProxy's buffer
@@ -43,10 +45,10 @@ while (@commands) {
   my $line = shift @commands;
   $line .= ';' . shift @commands while @commands && length($line) + length($commands[0]) < $max_line_bytes;
 
-  socket(my $connection, AF_UNIX, SOCK_STREAM, 0) or exit 1;
-  connect($connection, pack_sockaddr_un(path_of($entry))) or exit 1;
+  socket(my $connection, $AF_UNIX, $SOCK_STREAM, 0) or exit 1;
+  connect($connection, pack('S Z*', $AF_UNIX, path_of($entry))) or exit 1;
   defined syswrite($connection, "$line\n") or exit 1;
-  shutdown($connection, SHUT_WR);
+  shutdown($connection, $SHUT_WR);
   while (1) {
     my $count = sysread($connection, $response, 1 << 16, length $response);
     defined $count or exit 1;
@@ -246,6 +248,8 @@ socket_directory=run/haproxy # in the container; stdlib/haproxy/start.sh creates
 readonly answer_seconds=10
 readonly max_old_workers=16
 
+socket_constants='' # see ask_proxy.pl
+
 # The patterns of a line of `show stat`, which starts with the names of a backend and a server, and of a RECORD, which
 # is a line of `show servers state`.
 readonly haproxy_name='[A-Za-z0-9_.:-]+'
@@ -263,8 +267,19 @@ declare -gA server_record=()
 ask_proxy() {
   local proxy=$1 socket=$socket_directory/$2.sock program
   program=${runtime_files['proxy/ask_proxy.pl']}
-  find_main_process "$proxy" || return 1
-  REPLY=$(LC_ALL=C perl -e "$program" -- "$REPLY/root" "$socket" "$answer_seconds" "$max_answer_bytes" "${@:3}")
+  read_socket_constants && find_main_process "$proxy" || return 1
+  REPLY=$(SOCKET_CONSTANTS=$socket_constants LC_ALL=C perl -e "$program" -- \
+    "$REPLY/root" "$socket" "$answer_seconds" "$max_answer_bytes" "${@:3}")
+}
+
+# Sets `socket_constants`. Perl is asked once in a session.
+read_socket_constants() {
+  [[ -z $socket_constants ]] || return 0
+  if ! find_cached socket-constants; then
+    REPLY=$(LC_ALL=C perl -MSocket -e 'print join " ", AF_UNIX, SOCK_STREAM, SHUT_WR') || return 1
+    set_cached socket-constants "$REPLY"
+  fi
+  socket_constants=$REPLY
 }
 
 # is_proxy_up PROXY: tests whether its container is running.

@@ -95,7 +95,7 @@ guarded_volumes=() # the names of the volumes whose writers wait for this job; s
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
 
-# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+# For the official image of a database; see compiler/model/database_facts.h in herdc's repository.
 data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable that identifies the format or the place of its data
 password_change='' # the command in the container that changes a password
 
@@ -952,6 +952,7 @@ require_no_changed_files() {
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
 image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
+lacks_image=''  # `yes` if `look` has not found it
 
 # find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
 # makes it available, and `plan` logs how. `look` tolerates a missing image.
@@ -962,13 +963,14 @@ find_service_image() {
     require_recorded_builds
   fi
   if [[ $how == fetch ]]; then
-    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+    expect_images "$image" "$recorded_id"
+    image_id_of "$image" || true
   fi
 
   case $how in
     fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
     plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
-    look) find_local_image "${wanted[@]}" || REPLY='' ;;
+    look) find_local_image "${wanted[@]}" || REPLY='' lacks_image=yes ;;
   esac
   image_id=${REPLY:-$recorded_id}
   image_to_run=$image
@@ -6810,7 +6812,11 @@ report_missing_images() {
 }
 
 # note_missing_image REFERENCE ID DIGEST ARCHITECTURE
-note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
+note_missing_image() {
+  if [[ -n $lacks_image && $1 == "$image" ]] || ! find_local_image "$@"; then
+    missing_images+=("$1")
+  fi
+}
 
 # print_service_report ACTION: prints the line, with the members that have been added so far.
 print_service_report() {

@@ -14,6 +14,7 @@
 #   --restores=COMMIT  The commit that a rollback deploys; empty if its version has none
 #   --override=TEXT    How the user spells --replace, up to the ID
 #   --dry-run          Write nothing to the repository
+#   --verdict-only     Only refuse or pass, without the commits, the warnings and the result
 #   --find-commit      Only print the commit that has the deployed files, if this clone has one
 #
 # Prints the commits for the plan, and warnings on the standard error. A refusal goes there too, with exit status 1.
@@ -41,7 +42,7 @@ readonly commit_pattern='[0-9a-f]{40,64}' id_pattern='[0-9a-f]{12}'
 
 directory=$(CDPATH='' cd -- "$1" && pwd)
 git_command=()
-replaced_ids='' override_text='' is_checked=yes is_preview='' action=check_ancestry
+replaced_ids='' override_text='' is_checked=yes is_preview='' is_verdict_only='' action=check_ancestry
 head_commit='' # empty without git, and before the first commit
 new_commit=''  # the one that will run
 clone_id=''
@@ -368,6 +369,7 @@ read_arguments() {
       --restores=*) restored=${1#*=} ;;
       --no-check) is_checked='' ;;
       --dry-run) is_preview=yes ;;
+      --verdict-only) is_verdict_only=yes ;;
       --find-commit) action=find_commit ;;
     esac
     shift
@@ -387,14 +389,15 @@ check_ancestry() {
   read_revisions
   latest=$(print_latest_ids)
   [[ -n $head_commit$latest ]] || return 0
-  if [[ -n $head_commit ]]; then
-    identify_clone
-  fi
   if [[ -n $is_checked ]]; then
     # shellcheck disable=SC2086 # one word for each ID
     require_descent $latest
   fi
+  [[ -z $is_verdict_only ]] || return 0
 
+  if [[ -n $head_commit ]]; then
+    identify_clone
+  fi
   for id in $latest; do
     show_commits "$directory/revisions/$id"
     warn_about_edits "$directory/revisions/$id"
