@@ -72,7 +72,7 @@ docker_commands() { calls 'docker *' | awk '{ printf "%s ", $2 == "image" ? $3 :
 
   run_script images/build.sh
   assert_equal "base: already built (reg/base:$tag)"$'\n'"app: already built (reg/app:$tag)" "$output"
-  assert_equal 'version version info inspect ' "$(docker_commands)"
+  assert_equal 'version info inspect ' "$(docker_commands)"
 }
 
 @test "a failed build keeps the earlier ones, and built.json loses the images that are gone" {
