@@ -89,7 +89,7 @@ def check_schema(documents):
 # --- Comparing with the model ---
 
 def read_model(path):
-    """Returns the fields of apps and volumes in the model dump, by (kind, name)."""
+    """Returns the fields of apps and volumes in the model dump, and the addresses of hosts, by (kind, name)."""
     blocks, block = {}, None
     for line in pathlib.Path(path).read_text().splitlines():
         line = line.removesuffix(" # default")
@@ -103,6 +103,8 @@ def read_model(path):
                      if words[0] in ("app", "volume", "cluster", "secret") else None)
             if block is not None and words[0] == "app" and "#" in words:
                 blocks["path", words[words.index("#") + 1]] = words[1]
+            if words[0] == "host" and len(words) > 2:
+                blocks["host", words[1]] = words[2]
     return blocks
 
 
@@ -156,6 +158,13 @@ def docker_options(app, memory):
         yield "log-opt", f"max-file={log['files']}"
 
 
+def host_entries(blocks, app):
+    """Yields a Docker parameter for each host that the app's variables name with a port."""
+    for name in sorted(set(re.findall(r"([\w-]+):\d", " ".join(map(text, app.get("env", {}).values()))))):
+        if ("host", name) in blocks:
+            yield "add-host", f"{name}:{blocks['host', name]}"
+
+
 def expected(blocks, name):
     """Returns the definition that the app's fields imply for Marathon 1.5 and later."""
     app = dict(blocks["app", name])
@@ -170,7 +179,8 @@ def expected(blocks, name):
         want["disk"] = mebibytes(app.pop("disk"))
     if "stop_timeout" in app:
         want["taskKillGracePeriodSeconds"] = app.pop("stop_timeout")
-    parameters = [{"key": key, "value": value} for key, value in docker_options(app, memory)]
+    options = [*docker_options(app, memory), *host_entries(blocks, app)]
+    parameters = [{"key": key, "value": value} for key, value in options]
     for same in ("cmd", "user"):
         if same in app:
             want[same] = app.pop(same)
