@@ -192,6 +192,10 @@ class Images(Remote):
             "#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
         result = self.herdc("deploy", "--yes", **self.variables)
         self.assertIn("the registry ghcr.io rejects the user ci", result.err)
+        self.assertFalse((self.state / "docker.log").exists())
+
+        self.run_command("build")  # with nothing to generate, the build is prepared meanwhile
+        self.assertIn("rejects the user ci", self.herdc("deploy", "--yes", **self.variables).err)
         self.assert_only_prepared()
 
     def test_warnings_are_printed_once(self):
