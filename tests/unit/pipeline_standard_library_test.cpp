@@ -41,7 +41,9 @@ TEST_CASE("a module is loaded with those that it names, and no others") {
 
 TEST_CASE("a module in a default is loaded only for a block that may need it") {
   LibraryUser user;
-  user.compile("machines ops { hosts = \"ops1\" }\nproxy edge { on = ops }  # not dhcp\n");
+  user.compile(
+      "machines ops { hosts = \"ops1\", address = \"10.0.0.1\" }\n"
+      "proxy edge { on = ops }  # not dhcp\n");
   CHECK_FALSE(user.sink.has_errors());
   CHECK(user.has_loaded("haproxy"));
   CHECK_FALSE(user.has_loaded("kea"));
