@@ -1,6 +1,5 @@
 #include "compiler/model/fields.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "compiler/support/base/assert.h"
@@ -21,14 +20,10 @@ void Fields::set(FieldValue entry) {
   if (find(entry.field) != nullptr) {
     *place = std::move(entry);
   } else {
-    present_.set(static_cast<std::size_t>(entry.field));
+    present_[word_of(entry.field)] |= bit_of(entry.field);
+    for (auto word = word_of(entry.field) + 1; word < word_count; ++word) ++in_earlier_words_[word];
     entries_.insert(place, std::move(entry));
   }
-}
-
-std::size_t Fields::position_of(schema::FieldId field) const {
-  const auto found = std::ranges::lower_bound(entries_, field, {}, &FieldValue::field);
-  return static_cast<std::size_t>(found - entries_.begin());
 }
 
 }  // namespace herdc::model

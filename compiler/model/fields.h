@@ -1,6 +1,8 @@
 #pragma once
 
-#include <bitset>
+#include <array>
+#include <bit>
+#include <cstdint>
 #include <initializer_list>
 #include <vector>
 
@@ -17,8 +19,8 @@ struct FieldValue {
 
 /// The fields of a declaration, in schema order.
 ///
-/// Most lookups are for a field that is absent, and each rule makes them for every declaration. A bit for
-/// each field answers those without reading the values, which would not stay in the CPU's cache.
+/// Each rule looks up fields in every declaration. A bit for each field tells whether it is present, and the
+/// bits before it give its position. A search would read other values, which do not stay in the CPU's cache.
 class Fields {
  public:
   Fields() = default;
@@ -27,7 +29,7 @@ class Fields {
 
   /// Returns the entry of `field`, or null if it is absent.
   const FieldValue* find(schema::FieldId field) const {
-    return present_[static_cast<std::size_t>(field)] ? &entries_[position_of(field)] : nullptr;
+    return (present_[word_of(field)] & bit_of(field)) != 0 ? &entries_[position_of(field)] : nullptr;
   }
   /// Returns the value of `field`, which must be present.
   Value& at(schema::FieldId field);
@@ -39,11 +41,23 @@ class Fields {
   auto end() const { return entries_.end(); }
 
  private:
+  static constexpr std::size_t word_bits = 64, word_count = schema::field_count / word_bits + 1;
+
+  static constexpr std::size_t word_of(schema::FieldId field) {
+    return static_cast<std::size_t>(field) / word_bits;
+  }
+  static constexpr std::uint64_t bit_of(schema::FieldId field) {
+    return std::uint64_t{1} << (static_cast<std::size_t>(field) % word_bits);
+  }
   /// Returns the index that the entry of `field` has, or would have.
-  std::size_t position_of(schema::FieldId field) const;
+  std::size_t position_of(schema::FieldId field) const {
+    const auto word = word_of(field);
+    return in_earlier_words_[word] + static_cast<std::size_t>(std::popcount(present_[word] & (bit_of(field) - 1)));
+  }
 
   std::vector<FieldValue> entries_;
-  std::bitset<schema::field_count> present_;
+  std::array<std::uint64_t, word_count> present_{};
+  std::array<std::uint16_t, word_count> in_earlier_words_{};  ///< the number of bits that are set there
 };
 
 }  // namespace herdc::model

@@ -25,11 +25,6 @@ std::string_view to_text(EdgeKind kind) {
   HERDC_UNREACHABLE("every kind of edge must be handled");
 }
 
-const Value* Declaration::find(schema::FieldId field) const {
-  const auto* entry = fields.find(field);
-  return entry == nullptr ? nullptr : &entry->value;
-}
-
 bool Declaration::is_set(schema::FieldId field) const {
   const auto* entry = fields.find(field);
   return entry != nullptr && !entry->is_default;

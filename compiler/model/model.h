@@ -64,7 +64,10 @@ struct Declaration {
   std::vector<HostReading> host_readings;
 
   /// Returns the value of `field`, or null if it is absent.
-  const Value* find(schema::FieldId field) const;
+  const Value* find(schema::FieldId field) const {
+    const auto* entry = fields.find(field);
+    return entry == nullptr ? nullptr : &entry->value;
+  }
   /// Returns whether the source sets `field`.
   bool is_set(schema::FieldId field) const;
 };

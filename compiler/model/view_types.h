@@ -11,6 +11,8 @@
 #include "compiler/model/model.h"
 
 /// The building blocks of the typed views. Include views.h instead of this header.
+///
+/// They are defined here, so that the compiler can drop what a caller does not read. Mostly that is the span.
 namespace herdc::model {
 
 /// A reference to a value of the model that may be absent. This is the base of all field views.
@@ -39,9 +41,18 @@ class View {
 
  protected:
   /// Returns a view of `value`, which is a part of this value and may be null.
-  View child(const Value* value) const;
+  View child(const Value* value) const {
+    View view = *this;
+    view.value_ = value == nullptr || value->is_none() ? nullptr : value;
+    if (value != nullptr && value->span.known()) view.span_ = value->span;
+    return view;
+  }
   /// Returns a view of a field of this value, which must be a record or absent.
-  View member(schema::FieldId field) const;
+  View member(schema::FieldId field) const {
+    auto view = child(exists() ? checked<Record>().find(field) : nullptr);
+    view.field_ = field;
+    return view;
+  }
   /// Stops with an internal error that names the field.
   [[noreturn]] void fail() const;
 
@@ -119,7 +130,7 @@ class ViewIterator {
 
  private:
   View parent_;
-  Base position_;
+  Base position_{};
 };
 
 /// The common part of list and map views. An absent container is empty.
@@ -130,10 +141,10 @@ class ContainerView : public View {
   using iterator = ViewIterator<Element, typename Container::const_iterator>;
   explicit ContainerView(View view) : View(view) {}
 
-  iterator begin() const { return {*this, items().begin()}; }
-  iterator end() const { return {*this, items().end()}; }
-  std::size_t size() const { return items().size(); }
-  bool empty() const { return items().empty(); }
+  iterator begin() const { return exists() ? iterator(*this, checked<Container>().begin()) : iterator(); }
+  iterator end() const { return exists() ? iterator(*this, checked<Container>().end()) : iterator(); }
+  std::size_t size() const { return exists() ? checked<Container>().size() : 0; }
+  bool empty() const { return size() == 0; }
   /// Returns the untyped list or map.
   const Container& items() const {
     static const Container no_items;
@@ -254,20 +265,40 @@ class DeclarationView {
   DeclarationView() = default;
 
   explicit operator bool() const { return declaration_ != nullptr; }
-  const Declaration& operator*() const;
+  const Declaration& operator*() const {
+    if (declaration_ == nullptr) fail();
+    return *declaration_;
+  }
   const Declaration* operator->() const { return &**this; }
   /// Lets a view be passed to functions that take a declaration.
   operator const Declaration&() const { return **this; }  // NOLINT(google-explicit-constructor)
 
  protected:
   /// Wraps `declaration`. Stops with an internal error unless `accepted`, the result of the view's kind test.
-  DeclarationView(const Declaration& declaration, bool accepted);
+  DeclarationView(const Declaration& declaration, bool accepted) : declaration_(&declaration) {
+    if (!accepted) fail();
+  }
 
-  View member(schema::FieldId field) const;
+  View member(schema::FieldId field) const {
+    View view;
+    view.field_ = field;
+    if (declaration_ == nullptr) return view;
+    view.span_ = declaration_->span;
+    const auto* entry = declaration_->fields.find(field);
+    if (entry == nullptr) return view;
+    view.is_default_ = entry->is_default;
+    return view.child(&entry->value);
+  }
   /// Returns the first field of a service, or the second field of an app.
-  View member(schema::FieldId of_service, schema::FieldId of_app) const;
+  View member(schema::FieldId of_service, schema::FieldId of_app) const {
+    const bool is_app = declaration_ != nullptr && declaration_->kind == schema::BlockType::app;
+    return member(is_app ? of_app : of_service);
+  }
 
  private:
+  /// Stops with an internal error, because the declaration is absent or of another kind.
+  [[noreturn]] void fail() const;
+
   const Declaration* declaration_ = nullptr;
 };
 

@@ -38,7 +38,9 @@ template <class KindView>
 std::vector<KindView> all(const Model& model) {
   std::vector<KindView> views;
   for (const auto kind : KindView::kinds) {
-    for (const auto id : model.of_kind(kind)) views.emplace_back(model[id]);
+    const auto ids = model.of_kind(kind);
+    views.reserve(views.size() + ids.size());
+    for (const auto id : ids) views.emplace_back(model[id]);
   }
   return views;
 }

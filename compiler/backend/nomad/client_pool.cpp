@@ -62,7 +62,7 @@ class ClientPoolBuilder {
     for (const auto& [name, span] : capabilities_) allowed.add(Document::string(name, span));
     for (const auto& [registry, login] : model::logins_of(model_, model_.id_of(*pool_))) {
       set("plugin.docker.config.auth.config",
-          Document::string(std::string(model::agent_docker_directory) + "/config.json", login.key_span()));
+          Document::string(fmt::format("{}/config.json", model::agent_docker_directory), login.key_span()));
     }
     merge(result_.config, pool_.nomad(), "");
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
