@@ -151,8 +151,8 @@ void check_reload_signal(const Model& model, DiagnosticSink& sink) {
 
 /// A path `/run/secrets/NAME` exists only if the service or app lists NAME in `secrets`.
 void check_secret_paths(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<Workload>(model)) {
-    for (const auto& [setting, text, span] : process_strings(service)) {
+  for (const auto processes = all_processes(model); const auto& [service, strings] : *processes) {
+    for (const auto& [setting, text, span] : strings) {
       const auto at = text.find(secrets_directory);
       if (at == std::string::npos || mounts_over_secrets(service)) continue;
       const auto rest = text.substr(at + secrets_directory.size());

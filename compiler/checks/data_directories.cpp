@@ -33,6 +33,22 @@ void add_dockerfile_volumes(const model::TargetStage& stage, std::vector<DataDir
   }
 }
 
+std::vector<DataDirectory> directories_of_image(const Model& model, DeclId own) {
+  std::vector<DataDirectory> directories;
+  for (const auto id : model::image_lineage(model, own)) {
+    if (const auto* settings = model::settings_of(model, id)) {
+      for (const auto& path : settings->volumes) {
+        directories.push_back({without_final_slash(path), model[id].span, true});
+      }
+    }
+    const auto image = model::as<ImageView>(model[id]);
+    for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
+    if (image.keeps()) break;
+    add_dockerfile_volumes(*model::target_stage(model, id), directories);
+  }
+  return directories;
+}
+
 /// Returns the words of the command of `workload`.
 std::vector<std::string> command_words(Workload workload) {
   std::vector<std::string> words;
@@ -134,16 +150,17 @@ ImageView keeping_image(const Model& model, Workload workload) {
 
 /// Returns the vital directories of a workload whose images have no `keeps`.
 std::vector<DataDirectory> database_directories(const Model& model, Workload workload) {
+  auto declared = data_directories(model, workload);
+  const auto official = model::official_database(model, *workload);
+  if (!official && declared.size() != 1) return {};
   const auto merged = with_image_defaults(model, workload);
   const Workload process(merged);
   if (!runs_database_server(process)) return {};
-  auto declared = data_directories(model, workload);
-  const auto official = model::official_database(model, *workload);
   if (!official) {
     // Without a volume, Redis does not count as an official database.
     const bool has_log = workload.mounts().empty() && model::may_be_database(model, *workload) &&
                          is_persistent_cache(model, workload);
-    if (declared.size() != 1 || !(has_log || model::is_database(model, *workload))) return {};
+    if (!(has_log || model::is_database(model, *workload))) return {};
     return declared;
   }
   if (may_move_database(model, workload)) return {};
@@ -155,19 +172,8 @@ std::vector<DataDirectory> database_directories(const Model& model, Workload wor
 }  // namespace
 
 std::vector<DataDirectory> data_directories(const Model& model, Workload workload) {
-  std::vector<DataDirectory> directories;
-  for (const auto id : model::image_lineage(model, *workload)) {
-    if (const auto* settings = model::settings_of(model, id)) {
-      for (const auto& path : settings->volumes) {
-        directories.push_back({without_final_slash(path), model[id].span, true});
-      }
-    }
-    const auto image = model::as<ImageView>(model[id]);
-    for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
-    if (image.keeps()) break;
-    add_dockerfile_volumes(*model::target_stage(model, id), directories);
-  }
-  return directories;
+  return workload.image() ? *model::derived(model, directories_of_image, *workload.image())
+                          : std::vector<DataDirectory>();
 }
 
 std::vector<DataDirectory> vital_directories(const Model& model, Workload workload) {

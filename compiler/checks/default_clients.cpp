@@ -175,10 +175,12 @@ class PortUses {
   explicit PortUses(const Model& model) : model_(model) {
     for (const auto& use : model.address_uses) ports_.emplace(use.to, use.port);
     for (const auto service : all<ServiceView>(model)) add_client(service);
-    for (const auto app : all<AppView>(model)) add_strings(Workload(*app));
+    for (const auto processes = all_processes(model); const auto& [workload, strings] : *processes) {
+      if (workload.is_app()) add_strings(strings);
+    }
     for (const auto job : all<model::JobView>(model)) {
       const auto service = model::as_service(*job);
-      add_strings(Workload(service));
+      add_strings(process_strings(Workload(service)));
     }
     for (const auto proxy : all<ProxyView>(model)) add_proxy(proxy);
   }
@@ -197,8 +199,8 @@ class PortUses {
     }
   }
 
-  void add_strings(Workload workload) {
-    for (const auto& string : process_strings(workload)) add_endpoints(string.text);
+  void add_strings(const std::vector<ProcessString>& strings) {
+    for (const auto& string : strings) add_endpoints(string.text);
   }
 
   void add_client(ServiceView service) {

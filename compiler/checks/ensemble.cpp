@@ -126,8 +126,8 @@ class MemberListCheck {
     const auto ensembles = all_ensembles(model_);
     if (ensembles.empty()) return;
     for (const auto& found : ensembles) add_members(found.service);
-    for (const auto workload : all<Workload>(model_)) {
-      for (const auto& string : process_strings(workload)) inspect(workload, string);
+    for (const auto processes = all_processes(model_); const auto& [workload, strings] : *processes) {
+      for (const auto& string : strings) inspect(workload, string);
       for (const auto& [name, value] : workload->outputs) {
         if (const auto text = AnyView(value).as_string()) inspect(workload, {name, *text, text.span()});
       }

@@ -103,11 +103,12 @@ class HostNameCheck {
     }
   }
 
-  /// For a job on a scheduler, `workload` is a copy of `declaration` as a service.
-  void check(const Declaration& declaration, Workload workload) {
+  /// For a job on a scheduler, `process` is that of a copy of `declaration` as a service.
+  void check(const Declaration& declaration, const Process& process) {
     std::vector<Setting> settings;
-    for (const auto& string : process_strings(workload)) {
-      check_host_numbers(workload, string);
+    settings.reserve(process.strings.size());
+    for (const auto& string : process.strings) {
+      check_host_numbers(process.workload, string);
       check_host_entries(declaration, string);
       settings.push_back({string.name, string.text, string.span});
     }
@@ -266,10 +267,12 @@ class HostNameCheck {
 /// Unlike in Docker Compose, the name of a service resolves only in the workloads that reference it.
 void check_host_names(const Model& model, DiagnosticSink& sink) {
   HostNameCheck names(model, sink);
-  for (const auto workload : all<Workload>(model)) names.check(*workload, workload);
+  for (const auto processes = all_processes(model); const auto& process : *processes) {
+    names.check(*process.workload, process);
+  }
   for (const auto job : all<model::JobView>(model)) {
     const auto service = model::as_service(*job);
-    names.check(*job, Workload(service));
+    names.check(*job, {Workload(service), process_strings(Workload(service))});
   }
 }
 

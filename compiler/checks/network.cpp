@@ -118,10 +118,11 @@ void check_loopback_route(const std::string& name, PortView target, DiagnosticSi
 
 /// Reports only ports that are private or resemble an open one. Hosts run daemons of their own, and not every
 /// colon in a string is followed by a port.
-void check_mistyped_ports(const Model& model, const OpenPorts& ports, Workload workload,
+void check_mistyped_ports(const Model& model, const OpenPorts& ports, const Process& process,
                           DiagnosticSink& sink) {
+  const auto workload = process.workload;
   std::set<std::pair<Span, std::int64_t>> reported;  // a string that differs per host has one span
-  for (const auto& [name, text, span] : process_strings(workload)) {
+  for (const auto& [name, text, span] : process.strings) {
     for (const auto& endpoint : find_endpoints(text)) {
       const auto hidden = ports.private_port_at(endpoint);
       if (hidden && reported.emplace(span, endpoint.port).second) {
@@ -423,7 +424,9 @@ void check_closed_ports(const Model& model, DiagnosticSink& sink) {
     }
   }
   if (ports.empty()) return;
-  for (const auto workload : all<Workload>(model)) check_mistyped_ports(model, ports, workload, sink);
+  for (const auto processes = all_processes(model); const auto& process : *processes) {
+    check_mistyped_ports(model, ports, process, sink);
+  }
 }
 
 /// On a bridge network, `localhost` is the container and not its host.

@@ -6,6 +6,7 @@
 
 #include "compiler/model/apps.h"
 #include "compiler/model/environment.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -39,6 +40,12 @@ model::List inherited_list(const std::vector<ImageView>& images, Accessor field)
   return {};
 }
 
+std::vector<Process> collect_processes(const Model& model) {
+  std::vector<Process> processes;
+  for (const auto workload : all<Workload>(model)) processes.push_back({workload, process_strings(workload)});
+  return processes;
+}
+
 void replace_field(Declaration& declaration, std::string_view name, model::Value value) {
   declaration.fields.set({*schema::find_field(declaration.kind, name), std::move(value)});
 }
@@ -57,6 +64,10 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
     collect_strings(name, AnyView(value), host, strings);
   }
   return strings;
+}
+
+std::shared_ptr<const std::vector<Process>> all_processes(const Model& model) {
+  return model::derived(model, collect_processes);
 }
 
 std::string settings_text(const Model& model, Workload workload) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,6 +38,13 @@ struct ProcessString {
 /// Returns the strings in the environment, the command and the arguments of `workload`, in that order.
 /// A string that differs per host is listed for every host, or only for `host` if that is valid.
 std::vector<ProcessString> process_strings(Workload workload, HostId host = {});
+
+struct Process {
+  Workload workload;
+  std::vector<ProcessString> strings;
+};
+/// Returns each workload with its `process_strings`. Many rules search them, so they are collected once.
+std::shared_ptr<const std::vector<Process>> all_processes(const Model& model);
 
 /// Returns the settings of a workload in lowercase, for a search for options: its variables, its command, its
 /// configuration files and the Dockerfiles of its images. Each starts on a new line.

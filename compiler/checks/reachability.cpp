@@ -341,8 +341,10 @@ void check_links(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
     for (const auto id : model.of_kind(kind)) {
-      check(model[id], topology::task_settings_of(model, model[id]),
-            topology::task_links_of(model, model[id]));
+      const auto links = topology::task_links_of(model, model[id]);
+      if (!links.empty() || uses.contains(id)) {
+        check(model[id], topology::task_settings_of(model, model[id]), links);
+      }
     }
   }
   for (const auto proxy : all<ProxyView>(model)) {

@@ -19,10 +19,12 @@ namespace {
 /// Calls `visit` for `value` and for everything nested in it, with the key of the nearest enclosing map.
 void visit_nested(AnyView value, std::string_view key,
                   const std::function<void(std::string_view key, AnyView value)>& visit) {
-  for (const auto variant : value.variants()) {
-    visit(key, variant);
-    for (const auto item : variant.as_list()) visit_nested(item, key, visit);
-    for (const auto& [name, member] : variant.as_map()) visit_nested(member, name, visit);
+  if (value.varies()) {
+    for (const auto variant : value.variants()) visit_nested(variant, key, visit);
+  } else if (value) {
+    visit(key, value);
+    for (const auto item : value.as_list()) visit_nested(item, key, visit);
+    for (const auto& [name, member] : value.as_map()) visit_nested(member, name, visit);
   }
 }
 
@@ -61,17 +63,26 @@ std::size_t container_client(const dockerfile::Command& command, std::size_t pro
   return command.size();
 }
 
+/// Most commands do not, and are not parsed.
+bool mentions_client(model::Typed<std::string> text) {
+  return std::ranges::any_of(dockerfile::container_clients,
+                             [&](auto client) { return text->find(client) != std::string::npos; });
+}
+
 /// Checks one command line. `parts` are shell commands or lists of arguments, which are joined with spaces.
 void check_command_line(std::initializer_list<const model::Value*> parts, DiagnosticSink& sink) {
-  std::vector<std::string> words;
-  std::vector<Span> spans;
+  std::vector<model::Typed<std::string>> texts;
   for (const auto* part : parts) {
     visit_nested(AnyView(part), "", [&](std::string_view, AnyView value) {
-      for (auto& word : dockerfile::shell_words(value.as_string().value_or(""))) {
-        words.push_back(std::move(word));
-      }
-      spans.resize(words.size(), value.span());
+      if (value.as_string()) texts.push_back(value.as_string());
     });
+  }
+  if (std::ranges::none_of(texts, mentions_client)) return;
+  std::vector<std::string> words;
+  std::vector<Span> spans;
+  for (const auto text : texts) {
+    std::ranges::move(dockerfile::shell_words(*text), std::back_inserter(words));
+    spans.resize(words.size(), text.span());
   }
   for (const auto& pipeline : dockerfile::split_commands(words)) {
     for (const auto& command : pipeline) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <unordered_map>
 #include <vector>
 
 #include "compiler/formats/artifact/advice.h"
@@ -208,10 +209,12 @@ bool lacks_a_file(const Directory& tree, const Manifest& manifest) {
 /// entry touches it.
 std::string render_files(const Manifest& manifest) {
   const auto& ledger_lines = manifest.facts.ledger_lines;
-  std::map<std::string_view, std::string> by_owner;
+  std::unordered_map<std::string_view, std::string> by_owner(manifest.files.size());
   for (const auto& [path, file] : manifest.files) {
+    constexpr std::size_t typical_size = 256;
     auto& entries = by_owner[file.owner];
     const bool is_first = entries.empty();
+    entries.reserve(typical_size);
     json::append_quoted(entries.append(is_first ? "\n      " : ",\n      "), path);
     json::append_quoted(entries.append(": {\n        \"sha256\": "), file.sha256);
     entries.append(",\n        \"mode\": ").append(file.executable ? "\"0755\"" : "\"0644\"");
@@ -223,15 +226,24 @@ std::string render_files(const Manifest& manifest) {
   for (const auto& [owner, line] : ledger_lines) {
     HERDC_ASSERT(by_owner.contains(owner), "a workload in the ledger must have a generated file");
   }
-  std::map<std::string, std::string> members;  // by hash; a separator precedes the hashes that it starts
-  for (int i = 0; i < 256; ++i) members[fmt::format("{:02x}", i)] = fmt::format("\"{:02x}\": {{}}", i);
-  for (const auto& [owner, entries] : by_owner) {
-    auto& member = members[sha256(owner)];
-    json::append_quoted(member, utf8::first_invalid(owner) ? std::string_view(printable(owner)) : owner);
-    member.append(": {").append(entries).append("\n    }");
-  }
+  struct Member {
+    std::string hash;
+    std::string_view owner = {}, entries = {};  ///< empty for a separator, which precedes the hashes that it starts
+  };
+  std::vector<Member> members;
+  for (int i = 0; i < 256; ++i) members.push_back({fmt::format("{:02x}", i)});
+  for (const auto& [owner, entries] : by_owner) members.push_back({sha256(owner), owner, entries});
+  std::ranges::sort(members, BytewiseLess(), &Member::hash);
   std::string text;
-  for (const auto& [hash, member] : members) text.append("\n    ").append(member).append(",");
+  for (const auto& [hash, owner, entries] : members) {
+    text.append("\n    ");
+    if (entries.empty()) {
+      text.append("\"").append(hash).append("\": {},");
+    } else {
+      json::append_quoted(text, utf8::first_invalid(owner) ? std::string_view(printable(owner)) : owner);
+      text.append(": {").append(entries).append("\n    },");
+    }
+  }
   return text.append(
       "\n    \"end\": {}\n  ");  // otherwise a new last member would add a comma to its neighbor
 }

@@ -406,23 +406,24 @@ class DeploymentBuilder {
           result_.task_paths.insert(*path);
         }
       }
-      launcher.workloads[view->name] = {
+      auto& workload = launcher.workloads[view->name];
+      workload = {
           view->kind == BlockType::job, writable_volumes(view),
           schema::traits_of(source.engine).uses_mesos ? Deployment::Names{} : secrets_of(view)};
-      launcher.workloads[view->name].subjects = model::subjects_of(model_, *view);
+      workload.subjects = model::subjects_of(model_, *view);
       for (const auto& named : named_images(*view, input_.images)) {
         const auto& context = input_.images.contexts.at(named.id);
-        launcher.workloads[view->name].images.push_back(
+        workload.images.push_back(
             describe_image(model_[named.id].name, context, context.architectures.front()));
       }
       if (schema::traits_of(source.engine).has_own_nodes) {  // other schedulers pull through their agents
-        add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets);
+        add_passwords(model_.id_of(*view), workload.secrets);
       }
       // The password of a scheduler that is a service is already on the launcher's host.
       if (schema::traits_of(source.engine).scheduler != BlockType::app) return;
       const auto reference = topology::api_password_of(model_, source.scheduler);
       if (const auto password = model::as<model::SecretView>(model_, reference)) {
-        add_secret(password, launcher.workloads[view->name].secrets);
+        add_secret(password, workload.secrets);
       }
     };
     for (const auto id : source.workloads) {
@@ -432,9 +433,10 @@ class DeploymentBuilder {
         add(model::JobView(model_[id]));
       }
     }
-    const std::set own(source.workloads.begin(), source.workloads.end());
+    auto own = source.workloads;
+    std::ranges::sort(own);
     for (const auto& edge : model_.edges) {
-      if (edge.kind == model::EdgeKind::starts && own.contains(edge.from)) {
+      if (edge.kind == model::EdgeKind::starts && std::ranges::binary_search(own, edge.from)) {
         launcher.workloads[model_[edge.from].name].after.insert(model_[edge.to].name);
       }
     }

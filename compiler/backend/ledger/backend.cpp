@@ -5,6 +5,7 @@
 
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/ledger/ledger.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/engines/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
@@ -40,9 +41,9 @@ bool is_in_manifest(const Ledger& ledger, Ledger::const_iterator entry) {
 std::map<std::string, std::string> manifest_lines(const model::Model& model) {
   std::map<std::string, std::string> lines;
   if (model.of_kind(schema::BlockType::app).empty() || !topology::is_deployable(model)) return lines;
-  const auto ledger = ledger_of(model);
-  for (auto entry = ledger.begin(); entry != ledger.end(); ++entry) {
-    if (is_in_manifest(ledger, entry)) lines.emplace("app " + entry->workload, to_text(*entry));
+  const auto ledger = model::derived(model, ledger_of);
+  for (auto entry = ledger->begin(); entry != ledger->end(); ++entry) {
+    if (is_in_manifest(*ledger, entry)) lines.emplace_hint(lines.end(), "app " + entry->workload, to_text(*entry));
   }
   return lines;
 }
@@ -56,9 +57,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
     on_spans.emplace(service->name, service.on().span());
   }
   std::map<std::string, std::map<std::string, std::vector<Span>>> lines;  // by workload, and sorted as text
-  const auto ledger = ledger_of(input.model);
-  for (auto entry = ledger.begin(); entry != ledger.end(); ++entry) {
-    if (is_in_manifest(ledger, entry)) continue;
+  const auto ledger = model::derived(input.model, ledger_of);
+  for (auto entry = ledger->begin(); entry != ledger->end(); ++entry) {
+    if (is_in_manifest(*ledger, entry)) continue;
     lines[entry->workload].emplace(to_text(*entry), origins_of(*entry, host_spans, on_spans));
   }
   for (const auto& [workload, own] : lines) {

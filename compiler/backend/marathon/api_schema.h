@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "compiler/model/schema/foreign_fields.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 
@@ -40,7 +41,7 @@ struct ApiField {
   std::string since, until;                              ///< the supported versions; `until` may be ""
   Version first, last;                                   ///< `since` and `until`, parsed
   std::vector<std::string> required_members;             ///< sorted
-  std::map<std::string, ApiField, std::less<>> members;  ///< of an object
+  std::map<std::string, ApiField, BytewiseLess> members;  ///< of an object
   std::vector<ApiField> element;                         ///< one entry for an array or a map; otherwise empty
   std::vector<ApiField> variants;                        ///< of a union
 

@@ -58,10 +58,10 @@ void build_id(AppBuilder& builder) {
   }
   // Below the top level, these are also paths of Marathon's API: /v2/apps/GROUP/tasks/NAME.
   const auto groups = id.substr(0, id.rfind('/') + 1);
-  for (const std::string_view word : {"tasks", "versions"}) {
-    if (groups.find(fmt::format("/{}/", word), 1) != std::string::npos) {
+  for (const std::string_view component : {"/tasks/", "/versions/"}) {
+    if (groups.find(component, 1) != std::string::npos) {
       report_rejection(builder, app.group().span(),
-                       fmt::format("its API reserves `{}`, which is part of the group", word))
+                       fmt::format("its API reserves `{}`, which is part of the group", trim(component, "/")))
           .with_hint("choose another `group`");
     }
   }

@@ -51,6 +51,7 @@ std::string quoted_excerpt(std::string_view text) {
 }
 
 bool has_duplicates(const Document::Array& items) {
+  if (items.size() < 2) return false;
   std::set<std::string> seen;
   for (const auto& item : items) {
     if (!seen.insert(print_json(item).finish("", "", false).bytes).second) return true;

@@ -102,8 +102,8 @@ class ZooKeeperPathCheck {
         }
       }
     }
-    for (const auto workload : all<Workload>(model_)) {
-      for (const auto& string : process_strings(workload)) check(workload, string);
+    for (const auto processes = all_processes(model_); const auto& [workload, strings] : *processes) {
+      for (const auto& string : strings) check(workload, string);
     }
   }
 

@@ -84,7 +84,10 @@ std::string yaml_string(std::string_view text) {
 /// line of their output comes from.
 class DocumentPrinter {
  public:
-  explicit DocumentPrinter(Span fallback) : lines_(fallback) {}
+  explicit DocumentPrinter(Span fallback) : lines_(fallback) {
+    constexpr std::size_t typical_lines = 64, typical_bytes = 2048;
+    lines_.reserve(typical_lines, typical_bytes);
+  }
 
   /// Continues the current line with `value`, and ends the value's last line with `suffix`.
   void json(const Document& value, std::size_t indent, std::string_view suffix) {
@@ -192,6 +195,7 @@ class DocumentPrinter {
 
   std::string& line() { return lines_.open_line(); }
   void end_line(const Document& value) {
+    if (origins_.size() == 1 && value.parts.empty()) return lines_.end_line({&value.span, 1});
     origins_.front() = value.span;
     origins_.insert(origins_.end(), value.parts.begin(), value.parts.end());
     lines_.end_line(origins_);

@@ -10,6 +10,7 @@
 
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::artifact {
 
@@ -28,7 +29,7 @@ struct Number {
 /// Object members are sorted bytewise by name, as by `jq -S`. Strings must be valid UTF-8.
 struct Document {
   using Array = std::vector<Document>;
-  using Object = std::map<std::string, Document, std::less<>>;
+  using Object = std::map<std::string, Document, BytewiseLess>;
 
   std::variant<std::nullptr_t, bool, Number, std::string, Array, Object> data;
   Span span;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
-#include <numeric>
 #include <span>
 #include <vector>
 
@@ -17,9 +16,7 @@ class LineOrigins {
  public:
   LineOrigins() = default;
   /// Gives `count` lines the same origin, which must be known.
-  LineOrigins(std::size_t count, Span origin) : spans_(count, origin), ends_(count) {
-    std::iota(ends_.begin(), ends_.end(), 1);
-  }
+  LineOrigins(std::size_t count, Span origin) : spans_(count > 0 ? 1 : 0, origin), uniform_lines_(count) {}
 
   /// Adds the origins of the next line. Unknown spans are dropped; if none is left, `fallback` is used.
   void add(std::span<const Span> spans, Span fallback = {}) {
@@ -33,20 +30,24 @@ class LineOrigins {
     for (std::size_t line = 0; line < other.size(); ++line) add(other[line]);
   }
 
-  void clear() { spans_.clear(), ends_.clear(); }
+  void reserve(std::size_t lines) { spans_.reserve(lines), ends_.reserve(lines); }
+  void clear() { *this = {}; }
   void shrink_to_fit() { spans_.shrink_to_fit(), ends_.shrink_to_fit(); }
 
-  std::size_t size() const { return ends_.size(); }
+  std::size_t size() const { return uniform_lines_ + ends_.size(); }
   std::span<const Span> operator[](std::size_t line) const {
-    const auto begin = line == 0 ? 0 : ends_[line - 1];
+    if (line < uniform_lines_) return std::span(spans_).first(1);
+    line -= uniform_lines_;
+    const std::size_t begin = line > 0 ? ends_[line - 1] : uniform_lines_ > 0 ? 1 : 0;
     return std::span(spans_).subspan(begin, ends_[line] - begin);
   }
-  /// Returns the spans of all lines, including duplicates.
+  /// Returns the spans of all lines, which may include duplicates.
   std::span<const Span> all() const { return spans_; }
 
  private:
   std::vector<Span> spans_;
-  std::vector<std::uint32_t> ends_;  ///< For each line, the end of its range in `spans_`.
+  std::size_t uniform_lines_ = 0;  ///< The number of lines at the start that share the first span.
+  std::vector<std::uint32_t> ends_;  ///< For each further line, the end of its range in `spans_`.
 };
 
 }  // namespace herdc::artifact

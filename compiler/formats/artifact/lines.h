@@ -28,6 +28,10 @@ class Lines {
     bytes_ += '\n';
     origins_.add(origins, fallback_);
   }
+  void reserve(std::size_t lines, std::size_t bytes) {
+    origins_.reserve(lines);
+    bytes_.reserve(bytes);
+  }
   /// Appends the lines of `other` with their origins.
   Lines& append(const Lines& other);
 

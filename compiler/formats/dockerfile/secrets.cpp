@@ -227,12 +227,12 @@ bool has_plain_url_password(std::string_view text) {
 
 bool looks_like_secret(std::string_view name, std::string_view value) {
   if (is_known_secret(value)) return true;
-  if (!is_literal(value) || name == "PWD" || name == "OLDPWD") return false;
   const auto lower = to_lower(name);
   if (std::ranges::none_of(secret_fragments,
                            [&](auto part) { return lower.find(part) != std::string::npos; })) {
     return false;
   }
+  if (!is_literal(value) || name == "PWD" || name == "OLDPWD") return false;
   if (is_one_of(switch_values, to_lower(value)) ||
       std::ranges::any_of(path_prefixes, [&](auto prefix) { return value.starts_with(prefix); })) {
     return false;
@@ -242,7 +242,7 @@ bool looks_like_secret(std::string_view name, std::string_view value) {
 }
 
 bool has_url_password(std::string_view text) {
-  if (text.find_first_of("@%") == std::string_view::npos) return false;
+  if (!contains_any(text, "@%")) return false;
   std::string decoded(text);
   for (const auto& [escape, plain] :
        {std::pair{"%3A", ":"}, {"%3a", ":"}, {"%2F", "/"}, {"%2f", "/"}, {"%40", "@"}}) {
@@ -255,6 +255,7 @@ std::optional<std::string> find_embedded_secret(std::string_view text) {
   constexpr std::size_t longest_value = 256;  // keeps the search linear in the length of `text`
   for (std::size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
     while (end < text.size() && is_name_part(text[end])) ++end;
+    if (end == text.size()) break;
     const auto name = text.substr(begin, end - begin);
     const auto value = assigned_value(name, text.substr(end, longest_value));
     if (!name.empty() && !value.empty() && looks_like_secret(name, value)) return std::string(name);

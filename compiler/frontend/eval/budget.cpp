@@ -4,12 +4,9 @@
 
 namespace herdc::sema {
 
-bool Budget::spend_step(Span span, std::size_t count) {
-  if (exhausted_) return false;
-  steps_ += count;
+void Budget::exceed_steps_or_depth(Span span) {
   if (steps_ > limits_.steps) exceed(span, fmt::format("{} steps", limits_.steps), "steps");
   if (depth_ > limits_.depth) exceed(span, fmt::format("{} nested expressions", limits_.depth), "depth");
-  return !exhausted_;
 }
 
 bool Budget::spend_bytes(std::size_t bytes, Span span) {

@@ -20,7 +20,12 @@ class Budget {
   const Limits& limits() const { return limits_; }
   bool is_exhausted() const { return exhausted_; }
   /// Counts evaluation steps, and checks the nesting depth.
-  bool spend_step(Span span, std::size_t count = 1);
+  bool spend_step(Span span, std::size_t count = 1) {
+    if (exhausted_) return false;
+    steps_ += count;
+    if (steps_ > limits_.steps || depth_ > limits_.depth) exceed_steps_or_depth(span);
+    return !exhausted_;
+  }
   /// Counts the bytes of a new string, list or map.
   bool spend_bytes(std::size_t bytes, Span span);
   /// Counts edges of the dependency graph before they are stored.
@@ -41,6 +46,8 @@ class Budget {
   };
 
  private:
+  void exceed_steps_or_depth(Span span);
+
   Limits limits_;
   DiagnosticSink& sink_;
   std::size_t steps_ = 0;

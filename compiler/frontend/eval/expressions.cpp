@@ -66,6 +66,7 @@ struct ExprVisitor {
 
   EvalResult operator()(const ast::List& node) const {
     model::List items;
+    items.reserve(node.items.size());
     for (const auto& item : node.items) {
       if (auto value = evaluate(ev, item, frame)) items.push_back(std::move(*value));
     }

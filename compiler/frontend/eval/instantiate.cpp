@@ -101,7 +101,10 @@ bool create_elements(Evaluator& ev, Member& member, const ast::ForClause& loop, 
       member.removed_elements[*key] = removal->span;
       continue;
     }
-    if (const auto existing = member.elements.find(*key); existing != member.elements.end()) {
+    // The keys usually ascend.
+    const bool is_last = member.elements.empty() || natural_less(member.elements.rbegin()->first, *key);
+    if (const auto existing = is_last ? member.elements.end() : member.elements.find(*key);
+        existing != member.elements.end()) {
       ev.report(frame, catalog::duplicate_key, loop.source.span, *key)
           .with_note(ev.instance(existing->second).loop_variables.front().second.span,
                      "first produced by this element")
@@ -114,7 +117,7 @@ bool create_elements(Evaluator& ev, Member& member, const ast::ForClause& loop, 
     const auto id = add_instance(ev, std::move(instance));
     if (!id.valid()) return false;
     ev.instances()[id].origin = ev.provenance().derive(origin, {first.span});
-    member.elements[*key] = id;
+    member.elements.emplace_hint(member.elements.end(), *key, id);
   }
   return true;
 }

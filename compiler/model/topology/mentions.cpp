@@ -13,8 +13,8 @@ namespace {
 
 using model::AnyView;
 
-void collect(const model::Model& model, const std::string& name, AnyView value, std::vector<Setting>& all) {
-  if (auto text = value.text()) all.push_back({name, std::move(*text), value.span()});
+void collect(const model::Model& model, std::string_view name, AnyView value, std::vector<Setting>& all) {
+  if (auto text = value.text()) return all.push_back({std::string(name), std::move(*text), value.span()});
   if (value.varies()) {
     for (const auto own : value.variants()) collect(model, name, own, all);
   }
@@ -85,9 +85,12 @@ std::vector<Setting> settings_of(const model::Model& model, model::ServiceView s
 std::vector<Setting> task_settings_of(const model::Model& model, const model::Declaration& workload) {
   std::vector<Setting> all;
   const auto add = [&](std::initializer_list<const model::Value*> values) {
-    for (const auto* value : values) collect(model, "", AnyView(value), all);
+    for (const auto* value : values) {
+      if (value != nullptr) collect(model, "", AnyView(value), all);
+    }
   };
   if (const auto app = model::as<model::AppView>(workload)) {
+    all.reserve(app.env().size() + app.args().size() + 1);
     add({app.env().raw(), app.cmd().raw(), app.args().raw(), app.health().raw(), app.health_checks().raw(),
          app.config().raw(), app.marathon().raw(), app.nomad().raw(), app.kubernetes().raw()});
   } else {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <unordered_map>
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/tables.h"
@@ -14,7 +15,7 @@
 namespace herdc::topology {
 namespace {
 
-using HostsByName = std::map<std::string, model::HostId, std::less<>>;
+using HostsByName = std::unordered_map<std::string_view, model::HostId>;
 
 /// Returns the hosts that a word in a setting can name. The cluster's own take precedence over those of other
 /// clusters, and on Kubernetes the name of an app leads to that app.
@@ -42,24 +43,34 @@ model::Typed<std::string> network_of_tasks(const model::Declaration& workload) {
   return job ? job.network() : model::AppView(workload).network();
 }
 
-/// Returns the edges from `reader` to services that are not jobs.
-std::vector<const model::Edge*> edges_to_services(const model::Model& model, model::DeclId reader) {
-  auto edges = model::edges_from(model, reader);
-  std::erase_if(edges, [&](const model::Edge* edge) {
-    const auto& target = model[edge->to];
-    return target.kind != schema::BlockType::service || !target.in_use || model.jobs.contains(edge->to);
-  });
+/// Returns the edges to services that are not jobs, by their reader.
+std::multimap<model::DeclId, const model::Edge*> edges_to_services(const model::Model& model) {
+  std::multimap<model::DeclId, const model::Edge*> edges;
+  for (const auto& edge : model.edges) {
+    const auto& target = model[edge.to];
+    if (target.kind == schema::BlockType::service && target.in_use && !model.jobs.contains(edge.to)) {
+      edges.emplace(edge.from, &edge);
+    }
+  }
   return edges;
 }
 
-/// Returns the edges from the images of `workload` to services.
-std::vector<const model::Edge*> reads_of_images(const model::Model& model,
-                                                const model::Declaration& workload) {
-  std::vector<const model::Edge*> edges;
+/// The edges to services from a workload, and from its images.
+struct ServiceReads {
+  std::vector<const model::Edge*> own, of_images;
+};
+
+ServiceReads service_reads_of(const model::Model& model, const model::Declaration& workload) {
+  const auto all = model::derived(model, &edges_to_services);
+  const auto add = [&](model::DeclId reader, std::vector<const model::Edge*>& edges) {
+    for (auto [edge, end] = all->equal_range(reader); edge != end; ++edge) edges.push_back(edge->second);
+  };
+  ServiceReads reads;
+  add(model.id_of(workload), reads.own);
   for (const auto image : model::image_lineage(model, image_of_tasks(workload).value_or({}))) {
-    std::ranges::copy(edges_to_services(model, image), std::back_inserter(edges));
+    add(image, reads.of_images);
   }
-  return edges;
+  return reads;
 }
 
 /// Returns whether `settings` have `name` only as a part of longer words, such as `db.example.com` or
@@ -76,13 +87,13 @@ bool is_only_in_longer_words(const std::string& name, const std::vector<Setting>
   return is_found;
 }
 
-std::vector<Link> find_task_links(const model::Model& model, const model::Declaration& workload,
+std::vector<Link> find_task_links(const model::Model& model, const ServiceReads& reads,
                                   const std::vector<Setting>& settings) {
-  auto edges = edges_to_services(model, model.id_of(workload));
+  auto edges = reads.own;
   std::erase_if(edges, [&](const model::Edge* edge) {
     return is_only_in_longer_words(model[edge->to].name, settings);
   });
-  std::ranges::copy(reads_of_images(model, workload), std::back_inserter(edges));
+  std::ranges::copy(reads.of_images, std::back_inserter(edges));
   std::vector<Link> links;
   std::set<model::DeclId> linked;
   for (const auto* edge : edges) {
@@ -129,9 +140,10 @@ bool accepts_host_entries(const model::Declaration& workload) {
 }
 
 std::vector<Link> task_links_of(const model::Model& model, const model::Declaration& workload) {
-  if (!accepts_host_entries(workload)) return {};
+  const auto reads = service_reads_of(model, workload);
+  if ((reads.own.empty() && reads.of_images.empty()) || !accepts_host_entries(workload)) return {};
   const auto settings = task_settings_of(model, workload);
-  auto links = find_task_links(model, workload, settings);
+  auto links = find_task_links(model, reads, settings);
   if (links.empty()) return links;
   const auto own = names_with_own_entry(workload, settings);
   std::erase_if(links, [&](const Link& link) { return own.contains(link.target->name); });
@@ -147,7 +159,8 @@ std::vector<HostEntry> task_host_entries(const model::Model& model, const model:
     if (!host.address.empty()) by_name[name].push_back({name, host.address, {use, host.span}});
   };
 
-  for (const auto& link : find_task_links(model, workload, settings)) {
+  const auto reads = service_reads_of(model, workload);
+  for (const auto& link : find_task_links(model, reads, settings)) {
     for (const auto id : link.target.on()) add(link.target->name, model.hosts[*id], link.span);
   }
 
@@ -163,7 +176,7 @@ std::vector<HostEntry> task_host_entries(const model::Model& model, const model:
       if (const auto host = hosts->find(word); host != hosts->end()) add_host(host->second, setting.span);
     }
   }
-  for (const auto* edge : reads_of_images(model, workload)) {
+  for (const auto* edge : reads.of_images) {
     for (const auto id : model.hosts_of(edge->to)) add_host(id, edge->span);
   }
 

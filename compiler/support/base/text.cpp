@@ -67,8 +67,8 @@ std::string enumerate(const std::vector<std::string>& parts, std::string_view la
 }
 
 std::string printable(std::string_view text) {
-  std::string result;
-  for (std::size_t at = 0; at < text.size();) {
+  std::string result(text.begin(), std::ranges::find_if(text, [](char c) { return c < ' ' || c > '~'; }));
+  for (auto at = result.size(); at < text.size();) {
     const auto [code_point, size] = utf8::decode(text, at);
     if (size == 0) {
       result += fmt::format("\\x{:02x}", static_cast<unsigned char>(text[at++]));
@@ -107,7 +107,10 @@ int compare_numbers(std::string_view left, std::string_view right) {
 }  // namespace
 
 bool natural_less(std::string_view left, std::string_view right) {
-  std::size_t l = 0, r = 0;
+  // The common prefix decides nothing, apart from the digits at its end.
+  auto l = static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+  while (l > 0 && is_digit(left[l - 1])) --l;
+  auto r = l;
   while (l < left.size() && r < right.size()) {
     if (is_digit(left[l]) && is_digit(right[r])) {
       const auto left_digits = take_digits(left, l), right_digits = take_digits(right, r);

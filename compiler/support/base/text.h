@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,22 @@ struct NaturalLess {
   using is_transparent = void;
   bool operator()(std::string_view left, std::string_view right) const { return natural_less(left, right); }
 };
+
+/// Orders strings as `std::less` does. Most keys of a small map differ in their first byte, for which this
+/// does not call `memcmp`.
+struct BytewiseLess {
+  using is_transparent = void;
+  bool operator()(std::string_view left, std::string_view right) const {
+    if (left.empty() || right.empty() || left.front() == right.front()) return left < right;
+    return std::char_traits<char>::lt(left.front(), right.front());
+  }
+};
+
+/// Returns whether `text` has one of `characters`. Unlike `find_first_of`, it searches with vector
+/// instructions.
+inline bool contains_any(std::string_view text, std::string_view characters) {
+  return std::ranges::any_of(characters, [&](char c) { return text.find(c) != std::string_view::npos; });
+}
 
 inline bool is_digit(char c) {
   return c >= '0' && c <= '9';

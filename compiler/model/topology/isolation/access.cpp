@@ -374,9 +374,10 @@ class MatrixBuilder {
       grant_endpoints(setting.text, setting.span);
       for (const auto id : mesos_masters_) {
         const auto output = model_[id].outputs.find("zk");
-        const auto url =
-            output == model_[id].outputs.end() ? "" : model::AnyView(output->second).text().value_or("");
-        if (!url.empty() && setting.text.find(url) != std::string::npos) grant_client_ports(id, setting.span);
+        const auto* url = output == model_[id].outputs.end() ? nullptr : output->second.get<std::string>();
+        if (url != nullptr && !url->empty() && setting.text.find(*url) != std::string::npos) {
+          grant_client_ports(id, setting.span);
+        }
       }
     }
   }
