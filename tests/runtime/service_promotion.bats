@@ -44,8 +44,9 @@ setup() { restore_host surged; }
 }
 
 @test "the surge container takes the name and the restart policy, and has the service's files" {
-  web --keep-surge
+  web --keep-surge --json
   assert_status 0
+  assert_output '"promoted":true'
   assert_containers "$new"
   refute_called 'docker @(create|start) *'
   assert_equal "$state/secrets/web" "$(docker fake get web mount./run/secrets)"
@@ -63,8 +64,9 @@ check_second_start() { # BEFORE_THE_SURGE BEFORE_THE_UPDATE [OPTION]
   eval "$1"
   web --surge
   eval "$2"
-  web --keep-surge "${@:3}"
+  web --keep-surge --json "${@:3}"
   assert_status 0
+  refute_output '"promoted"'
   assert_called 'docker start web'
   web --end-surge
   assert_containers "$new"

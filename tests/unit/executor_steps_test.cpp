@@ -29,14 +29,15 @@ struct FakeRollout : remote::Transport {
       return platform::ProgramResult{
           status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
     }
+    has_ended_surge |= std::ranges::count(command.words, "--end-surge") > 0;
     if (call.starts_with("update@")) updated_at = Clock::now();
     const bool has_crashed = call == crashed && std::ranges::count(calls, call) >= crash_at &&
                              Clock::now() - updated_at >= crash_delay;
     std::string lines;
     for (const auto& name : call.starts_with("probe@") ? Words{"db", "edge", "web"} : Words{""}) {
       lines += fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, )"
-                           R"("restart_count": "{}", "uptime_seconds": "{}"}})",
-                           name, has_crashed ? "1" : "", uptime_seconds);
+                           R"("restart_count": "{}", "uptime_seconds": "{}", "promoted": {}}})",
+                           name, has_crashed ? "1" : "", uptime_seconds, promotes);
       lines += "\n";
     }
     return platform::ProgramResult{status_of(call), lines, ""};
@@ -72,6 +73,7 @@ struct FakeRollout : remote::Transport {
   std::chrono::seconds crash_delay{0};  ///< but only this long after the last update
   Clock::time_point updated_at;
   int uptime_seconds = 0;  ///< as the hosts report them
+  bool promotes = false, has_ended_surge = false;
   Hooks hooks;
   int wait_seconds = 0;
   std::mutex mutex;
@@ -124,6 +126,13 @@ std::size_t count_calls_with_proxies(int host_count, int proxy_count) {
 TEST_CASE("the number of calls is linear in hosts if three of them have a proxy for a published port") {
   CHECK(count_calls_with_proxies(30, 3) <= 3 * count_calls_with_proxies(10, 3) + 10);
   CHECK(count_calls_with_proxies(30, 30) > 5 * count_calls_with_proxies(10, 10));
+}
+
+TEST_CASE("a surge container is removed unless the update has promoted it") {
+  FakeRollout rollout(1);
+  rollout.promotes = GENERATE(true, false);
+  CHECK(rollout.succeeds());
+  CHECK(rollout.has_ended_surge == !rollout.promotes);
 }
 
 TEST_CASE("an outdated proxy is drained of a port that becomes private") {

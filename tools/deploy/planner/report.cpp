@@ -114,6 +114,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("leader", line.leader);
   read("broken", line.broken);
   read("adopts", line.adopts);
+  read("promoted", line.promoted);
   read("image", line.image);
   read("restart_count", line.restart_count);
   read("uptime_seconds", line.uptime_seconds);

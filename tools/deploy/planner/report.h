@@ -92,7 +92,8 @@ struct TunnelReport : Report {
 /// The result of the script of a service or a job. `resource` is its name.
 struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
-  bool broken = false;  ///< the container runs or keeps crashing, and will hardly recover by itself
+  bool broken = false;    ///< the container runs or keeps crashing, and will hardly recover by itself
+  bool promoted = false;  ///< the update has made the surge container the service's own
   ReportedReference image;
   std::string restart_count;
   std::int64_t uptime_seconds = 0;  ///< of the container, after an update

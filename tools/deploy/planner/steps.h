@@ -86,6 +86,7 @@ struct UpdateService {
   std::string last_success = {};       ///< of a job, on its previous host
   bool adopts = false;                 ///< it replaces one of several containers of a Compose project
   HealthWait wait = HealthWait::full;  ///< set by the executor
+  bool has_promoted = false;           ///< set by the executor: the temporary container is the service's now
 
   std::vector<Migration> migrations = {};  ///< those that become pending, because it starts without its data
 };

@@ -29,7 +29,7 @@ Traffic::Surges start_surges(const Batch& batch, Rollout& rollout) {
 void end_surges(const Batch& batch, const Traffic::Resumed& resumed, Rollout& rollout) {
   for_each_step(batch, rollout, [&](const Step& step) {
     const auto& update = update_of(step);
-    if (!update.surges) return;
+    if (!update.surges || update.has_promoted) return;
     const auto host = HostClient(rollout.hosts, step.host).tolerating(1);
     if (!resumed.is_complete || !host.end_surge(script_of(update)).ok()) {
       rollout.progress.note(
@@ -100,6 +100,7 @@ Outcome run(const UpdateService& update, const Attempt& attempt) {
     return {Outcome::State::on_trial, answer};
   }
   if (!answer.ok()) return Outcome::repeating_if_waiting(answer);
+  attempt.step.as<UpdateService>()->has_promoted = answer.service && answer.service->promoted;
   if (!update.keeps_version) await_certificates(*update.service, attempt);
   if (answer.service && answer.service->running) attempt.rollout.updates.add(attempt.step, *answer.service);
   return Outcome::of(answer);
