@@ -1,8 +1,8 @@
-"""Tests that hosts work at the same time. An operation ends only once all hosts of its batch have begun it."""
+"""Tests that hosts, and independent steps, work at the same time. Each ends only once all the others have begun."""
 import json
 import re
 
-from fake_hosts import Remote
+from fake_hosts import History
 from herdc import main
 
 ADDRESSES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
@@ -13,7 +13,7 @@ exec timeout 20 sh -c 'until [ "$(ls "$0" | wc -l)" = "$1" ]; do sleep 0.02; don
 """
 
 
-class Batches(Remote):
+class Batches(History):
     def setUp(self):
         super().setUp()
         self.write(f"{self.state}/bin/meet", MEET).chmod(0o755)
@@ -37,6 +37,9 @@ class Batches(Remote):
     def run_in(self, address, operation, shell):
         self.write(f"{self.state}/hosts/{address}/{operation}.json", json.dumps({"shell": shell}))
 
+    def members(self):
+        return {path.name: len(list(path.iterdir())) for path in (self.state / "met").iterdir()}
+
     def test_the_hosts_of_a_batch_take_each_step_together(self):
         operations = ["identify", "deliver", "count_layers", "load", "pull", "update"]
         for address in ADDRESSES:
@@ -47,8 +50,20 @@ class Batches(Remote):
         self.write(f"{self.state}/bin/gzip", '#!/bin/sh\nmeet gzip $$ 2 && exec /bin/gzip "$@"\n').chmod(0o755)
 
         self.assertIn("~ site: replace on", self.deploy().out)
-        members = {path.name: len(list(path.iterdir())) for path in (self.state / "met").iterdir()}
-        self.assertEqual(members, {"gzip": 2, "probe": 3, **dict.fromkeys(operations, 3)})
+        self.assertEqual(self.members(), {"gzip": 2, "probe": 3, **dict.fromkeys(operations, 3)})
+
+    def test_the_checkout_is_described_during_the_probe(self):
+        self.git("init")
+        self.commit("first")
+        self.run_in(ADDRESSES[0], "probe", f"meet probe {ADDRESSES[0]} 3 && meet description probe 2")
+        self.write(f"{self.state}/bin/git", f"""#!/bin/sh
+            case $* in *diff-tree*) STATE='{self.state}' meet description git 2 || exit ;; esac
+            exec /usr/bin/git "$@"
+            """).chmod(0o755)
+
+        self.deploy()
+        self.assertIn("\npath cluster.herd\n", (self.state / "hosts" / ADDRESSES[0] / "revision").read_text())
+        self.assertEqual(self.members()["description"], 2)
 
 
 if __name__ == "__main__":

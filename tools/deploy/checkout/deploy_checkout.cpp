@@ -37,7 +37,17 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
 
   const auto check = [&](const Words& deployed) {
     const Wait wait(emit, "", ancestry_activity);
-    return check_ancestry(given.ancestry, deployed, environment);
+    auto ancestry = given.ancestry;
+    ancestry.needs_only_verdict = true;
+    const auto verdict = check_ancestry(ancestry, deployed, environment);
+    return verdict ? success() : verdict.failure();
+  };
+
+  const auto describe = [&](const Words& deployed) {
+    const Wait wait(emit, "", ancestry_activity);
+    auto ancestry = given.ancestry;
+    ancestry.is_checked = false;  // `check` has passed
+    return check_ancestry(ancestry, deployed, environment);
   };
 
   const Request request{.identities = given.identities,
@@ -55,6 +65,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .keep_record = keep_record,
                         .on_ended = given.on_ended,
                         .check_ancestry = check,
+                        .describe_checkout = describe,
                         .check_change = compare,
                         .elapsed_seconds = given.elapsed_seconds};
   return deploy(hosts, request, emit);

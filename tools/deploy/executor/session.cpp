@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <future>
 #include <ranges>
 
 #include "compiler/support/base/assert.h"
@@ -126,19 +127,30 @@ class Session {
     return true;
   }
 
-  /// Sets `deployed_revisions_` and `revision_`, and shows the commits of the plan.
-  bool compare_revisions() {
+  /// Sets `deployed_revisions_`, and fails unless the checkout descends from them.
+  bool check_ancestry() {
     if (!request_.check_ancestry) return true;
-    const auto deployed = read_revisions(hosts_, known_, lock_.first_host(), emit_);
+    auto deployed = read_revisions(hosts_, known_, lock_.first_host(), emit_);
     if (!deployed) return false;
-    const auto next = request_.check_ancestry(*deployed);
+    deployed_revisions_ = std::move(*deployed);
+    const auto verdict = request_.check_ancestry(deployed_revisions_);
+    if (!verdict) emit_(Event::error(verdict.failure().message));
+    return verdict.ok();
+  }
+
+  Result<NextRevision> describe_checkout() const {
+    if (!request_.check_ancestry) return NextRevision{};
+    return request_.describe_checkout(deployed_revisions_);
+  }
+
+  /// Sets `revision_`, and shows the commits of the plan.
+  bool accept_revision(const Result<NextRevision>& next) {
     if (!next) {
       emit_(Event::error(next.failure().message));
       return false;
     }
     if (!next->commits.empty()) emit_(Event::output(next->commits));
     if (!next->warnings.empty()) emit_(Event::finding(next->warnings));
-    deployed_revisions_ = *deployed;
     revision_ = next->text;
     return true;
   }
@@ -171,7 +183,9 @@ class Session {
   }
 
   bool plan_new_version() {
-    if (!compare_revisions()) return false;
+    if (!check_ancestry()) return false;
+    // The description takes many calls of git, and the probe does not need it.
+    auto next_revision = std::async(std::launch::async, [this] { return describe_checkout(); });
     // The options of the probe depend on the intent. The record is final only once the probe has locked all
     // hosts, which a dry run does not do.
     const auto& [relocations, suppressions] = scope_.cluster.intent;
@@ -180,6 +194,7 @@ class Session {
     if (request_.is_dry_run) withhold_secrets();
     scope_.reported_addresses = known_.find_addresses();
     if (!survey_.probe(lock_, is_judged() ? ProbeMode::plan_and_checks : ProbeMode::plan)) return false;
+    if (!accept_revision(next_revision.get())) return false;
     if ((!request_.is_dry_run || records_.has_migrated()) && !read_record()) return false;
     if (!survey_.find_relocated_data()) return false;
     survey_.find_unrecorded_data(records_.record());

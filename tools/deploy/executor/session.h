@@ -41,7 +41,9 @@ struct Request {
   std::function<void(const Names& images)> on_ended = [](const Names&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
   /// If set, receives the revisions of the hosts before any secret is sent. A failure refuses the deployment.
-  std::function<Result<NextRevision>(const Words& deployed)> check_ancestry = {};
+  std::function<Status(const Words& deployed)> check_ancestry = {};
+  /// Required with `check_ancestry`, and called once that has passed, on another thread.
+  std::function<Result<NextRevision>(const Words& deployed)> describe_checkout = {};
   /// If set, returns the findings of `herdc plan` other than the conflicts of the ledger. It is not called
   /// for the first deployment, or if nothing changes.
   std::function<std::vector<Finding>(const DeployedVersion&)> check_change = {};
