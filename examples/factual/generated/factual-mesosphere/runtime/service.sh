@@ -7302,6 +7302,9 @@ commit_action() {
   if [[ $committed != keep:unchanged ]]; then
     flush_action "$id"
   fi
+  if [[ $id == "$promoted_id" ]]; then
+    report_flag promoted
+  fi
   report_process "$id"
   report_uptime "$id" # also without a change: an earlier run may have started it and waited for its peers
   print_service_report "$action"

@@ -30,7 +30,7 @@
 #   since SECONDS       the time of the oldest commit in `log`
 #   replaces ID         for each earlier deployment; unlike a serial number, an evicted host cannot guess a later ID
 #   log COMMIT SUBJECT  for the last commits, which another clone may not have fetched
-#   path PATH           for each input
+#   path PATH           for each input; always the last lines
 #
 # This is a program, not a module: herdc and the playbook run it on the deploying machine, which may have Bash 3.2.
 set -euo pipefail
@@ -55,8 +55,18 @@ paths_to_lines() { tr '\0\n' '\n?'; }
 # values_of REVISION KEY [PATTERN]: prints the values of the lines with that key.
 values_of() { sed -nE "s/^$2 (${3:-.*})\$/\\1/p" "$1"; }
 
-# value_of REVISION KEY [PATTERN]: prints the first of them.
-value_of() { values_of "$@" | sed -n 1p; }
+# value_of REVISION KEY [PATTERN]: prints the first of them, without starting a program. It skips the `path` lines at
+# the end, of which there may be thousands.
+value_of() {
+  local line pattern="^$2 (${3:-.*})\$"
+  while IFS= read -r line || [[ -n $line ]]; do
+    [[ $line != 'path '* ]] || return 0
+    if [[ $line == "$2 "* && $line =~ $pattern ]]; then
+      printf '%s\n' "${BASH_REMATCH[1]}"
+      return
+    fi
+  done <"$1"
+}
 
 # --- The inputs ---
 
