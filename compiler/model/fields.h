@@ -52,7 +52,8 @@ class Fields {
   /// Returns the index that the entry of `field` has, or would have.
   std::size_t position_of(schema::FieldId field) const {
     const auto word = word_of(field);
-    return in_earlier_words_[word] + static_cast<std::size_t>(std::popcount(present_[word] & (bit_of(field) - 1)));
+    return in_earlier_words_[word] +
+           static_cast<std::size_t>(std::popcount(present_[word] & (bit_of(field) - 1)));
   }
 
   std::vector<FieldValue> entries_;

@@ -407,9 +407,8 @@ class DeploymentBuilder {
         }
       }
       auto& workload = launcher.workloads[view->name];
-      workload = {
-          view->kind == BlockType::job, writable_volumes(view),
-          schema::traits_of(source.engine).uses_mesos ? Deployment::Names{} : secrets_of(view)};
+      workload = {view->kind == BlockType::job, writable_volumes(view),
+                  schema::traits_of(source.engine).uses_mesos ? Deployment::Names{} : secrets_of(view)};
       workload.subjects = model::subjects_of(model_, *view);
       for (const auto& named : named_images(*view, input_.images)) {
         const auto& context = input_.images.contexts.at(named.id);

@@ -33,17 +33,17 @@ struct ApiField {
   std::string name;  ///< the member's name, or the name of a union variant
   std::string type;  ///< "string", "integer", "number", "boolean", "object", "array", "union"
   bool required = false;
-  std::optional<double> minimum, maximum;                ///< of a number
-  std::optional<std::size_t> min_size, max_size;         ///< in characters or in elements
-  bool unique = false;                                   ///< duplicate elements are not allowed
-  std::vector<std::string> choices;                      ///< the allowed values of an enum
-  std::string grammar;                                   ///< the name of a string's syntax, or ""
-  std::string since, until;                              ///< the supported versions; `until` may be ""
-  Version first, last;                                   ///< `since` and `until`, parsed
-  std::vector<std::string> required_members;             ///< sorted
+  std::optional<double> minimum, maximum;                 ///< of a number
+  std::optional<std::size_t> min_size, max_size;          ///< in characters or in elements
+  bool unique = false;                                    ///< duplicate elements are not allowed
+  std::vector<std::string> choices;                       ///< the allowed values of an enum
+  std::string grammar;                                    ///< the name of a string's syntax, or ""
+  std::string since, until;                               ///< the supported versions; `until` may be ""
+  Version first, last;                                    ///< `since` and `until`, parsed
+  std::vector<std::string> required_members;              ///< sorted
   std::map<std::string, ApiField, BytewiseLess> members;  ///< of an object
-  std::vector<ApiField> element;                         ///< one entry for an array or a map; otherwise empty
-  std::vector<ApiField> variants;                        ///< of a union
+  std::vector<ApiField> element;   ///< one entry for an array or a map; otherwise empty
+  std::vector<ApiField> variants;  ///< of a union
 
   bool is_map() const { return !element.empty() && type == "object"; }
   /// Returns the names of the members in snake case, as they are written in `marathon { … }`.

@@ -46,7 +46,7 @@ class LineOrigins {
 
  private:
   std::vector<Span> spans_;
-  std::size_t uniform_lines_ = 0;  ///< The number of lines at the start that share the first span.
+  std::size_t uniform_lines_ = 0;    ///< The number of lines at the start that share the first span.
   std::vector<std::uint32_t> ends_;  ///< For each further line, the end of its range in `spans_`.
 };
 
