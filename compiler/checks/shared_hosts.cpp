@@ -9,6 +9,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/ssh.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
 
@@ -165,14 +166,14 @@ void report_conflicts(const Model& model, const Model& other, const Footprint& o
 }  // namespace
 
 void check_shared_hosts(const Model& model, const Model& other, DiagnosticSink& sink) {
-  const auto theirs = footprints_of(other);
+  const auto theirs = model::derived(other, footprints_of);
   std::map<Locator, const Footprint*> by_locator;
-  for (const auto& footprint : theirs) {
+  for (const auto& footprint : *theirs) {
     for (const auto& locator : footprint.locators) by_locator.emplace(locator, &footprint);
   }
 
   std::set<const model::Declaration*> reported;
-  for (const auto& ours : footprints_of(model)) {
+  for (const auto own = model::derived(model, footprints_of); const auto& ours : *own) {
     for (const auto& locator : ours.locators) {
       const auto match = by_locator.find(locator);
       if (match == by_locator.end()) continue;

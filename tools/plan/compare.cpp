@@ -14,6 +14,7 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/units.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/parallel.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 #include "tools/plan/explainer.h"
@@ -469,7 +470,8 @@ std::string_view to_text(Action action) {
 std::vector<ResourceChange> compare(const Revision& before, const Revision& after,
                                     const backend::Transition& transition) {
   const auto changed = changed_files(before.tree, after.tree);
-  const auto old = state_of(before, changed), now = state_of(after, changed);
+  backend::State old, now;
+  parallel_for(2, [&](std::size_t i) { (i == 0 ? old : now) = state_of(i == 0 ? before : after, changed); });
   const Explainer explainer(before, after);
   const auto groups = groups_of_hosts(after, before), old_groups = groups_of_hosts(before, after);
   const auto notes = address_notes(transition.host_renames, groups);

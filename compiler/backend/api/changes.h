@@ -15,6 +15,7 @@
 #include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/ledger/conflicts.h"
+#include "compiler/model/tables.h"
 #include "compiler/support/diagnostics/sink.h"
 
 /// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and
@@ -36,8 +37,10 @@ struct Transition {
   const Revision& before;
   const Revision& after;
   checks::HostRenames host_renames = checks::renamed_hosts(before.model, after.model);
-  ledger::Ledger old_ledger = ledger::ledger_of(before.model);
-  ledger::Ledger new_ledger = ledger::ledger_of(after.model);
+  std::shared_ptr<const ledger::Ledger> old_table = model::derived(before.model, ledger::ledger_of);
+  std::shared_ptr<const ledger::Ledger> new_table = model::derived(after.model, ledger::ledger_of);
+  const ledger::Ledger& old_ledger = *old_table;
+  const ledger::Ledger& new_ledger = *new_table;
 };
 
 /// The effect of a deployment on a resource, most disruptive first. `refuse`: the platform rejects the

@@ -133,7 +133,12 @@ class RevisionFileSystem : public FileSystem {
       return Failure{fmt::format("{} is not a file in that revision", path)};
     }
     if (const auto& copy = copy_of(path)) return copy->files->read(copy->path, max_bytes);
+    if (const auto known = small_files_.find(path);
+        known != small_files_.end() && known->second.size() <= max_bytes) {
+      return known->second;
+    }
     auto text = as_checked_out(path, found->second);
+    if (text && text->size() <= max_small_file) small_files_.emplace(path, *text);
     if (text && text->size() > max_bytes) return Failure{fmt::format("{} is too large", path)};
     return text;
   }
@@ -295,7 +300,8 @@ class RevisionFileSystem : public FileSystem {
   mutable std::set<std::string> visited_;  ///< the arguments of `status`, which exclude ignored files
   mutable std::map<std::string, bool> checked_out_;
   mutable std::map<std::string, std::optional<StoredFile>> copies_;
-  std::set<std::string> absent_;  ///< submodules that have not been fetched
+  mutable std::map<std::string, std::string> small_files_;  ///< from git; each environment reads the source
+  std::set<std::string> absent_;                            ///< submodules that have not been fetched
 };
 
 /// Resolves `revision`, or returns "". `--end-of-options` keeps git from reading user input as an option.
