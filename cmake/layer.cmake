@@ -6,7 +6,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # GCC 12 reports false positives in std::optional, std::variant and <regex> (bugs 80635 and 105562). They depend on
   # inlining, so in a unity build an edit of one file would break another. -Wuninitialized stays on.
   target_compile_options(herdc_options INTERFACE -Wno-maybe-uninitialized)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+    # With -O2, it also claims that `+` copies past the end of a short std::string.
+    target_compile_options(herdc_options INTERFACE -Wno-array-bounds)
+  else()
     # Newer versions warn whenever a function that returns a reference has a temporary argument, and about the inlined
     # destructor of std::vector. AddressSanitizer finds the real cases.
     target_compile_options(herdc_options INTERFACE -Wno-dangling-reference -Wno-free-nonheap-object)

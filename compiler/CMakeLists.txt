@@ -1,12 +1,6 @@
 # The layers of the compiler, from the bottom up. A layer may include those after INCLUDES, and whatever they may
 # include. tests/lint/layers.py compares this file with the sources.
 
-if(HERDC_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # GCC stops inlining when a translation unit has grown by 40%. A whole library reaches that before its accessors and
-  # string comparisons are inlined.
-  add_compile_options(--param=inline-unit-growth=400)
-endif()
-
 herdc_library(support)
 herdc_layer(support/base FENCE ${NETTLE} ${RE2} ${UTF8PROC} nlohmann_json::nlohmann_json yaml-cpp)
 herdc_layer(support/source INCLUDES support/base)
