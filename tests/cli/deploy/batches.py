@@ -65,17 +65,6 @@ class Batches(History):
         self.assertIn("\npath cluster.herd\n", (self.state / "hosts" / ADDRESSES[0] / "revision").read_text())
         self.assertEqual(self.members()["description"], 2)
 
-    def test_old_images_are_removed_during_the_last_probe(self):
-        report = {"kind": "service", "resource": "site", "running": True, "health": "healthy"}
-        host = ADDRESSES[0]
-        self.run_in(host, "update", f"""touch "$STATE/updated" && echo '{json.dumps(report)}'""")
-        self.run_in(host, "probe", f'meet probe {host} 3 && if [ -e "$STATE/updated" ]; then meet end probe 2; fi')
-        self.run_in(host, "collect_images", "meet end cleanup 2")
-
-        result = self.deploy()
-        self.assertNotIn("cannot remove old images", result.out + result.err)
-        self.assertEqual(self.members()["end"], 2)
-
 
 if __name__ == "__main__":
     main()

@@ -1,6 +1,5 @@
 #include "tools/deploy/executor/rollout/rollout.h"
 
-#include <future>
 #include <ranges>
 
 #include "compiler/support/base/assert.h"
@@ -102,26 +101,11 @@ void announce_routes(const Rollout& rollout) {
   if (rollout.hooks.on_serving && !rollout.failed_launches.any()) rollout.hooks.on_serving();
 }
 
-bool is_cleanup(const Stage& stage) {
-  return stage.front().is<RemoveOldImages>();
-}
-
-/// Checks that each updated container has kept running, and that the routes work. The old images are removed
-/// meanwhile, because no container uses them.
-bool clean_up_and_verify(Rollout& rollout) {
+/// Checks that each updated container has kept running, and that the routes work.
+bool verify_result(const Rollout& rollout) {
   if (rollout.progress.must_stop()) return false;
-  auto cleanup = std::async(std::launch::async, [&] {
-    for (auto& stage : rollout.plan.stages | std::views::filter(is_cleanup)) run_stage(stage, rollout);
-  });
-  // Together, the two must not contact more hosts than the limit allows.
-  if (rollout.hosts.scope.hosts.size() > rollout.hosts.settings.parallel) cleanup.wait();
-  rollout.updates.watch([&] {
-    cleanup.wait();  // so that its lines precede those of the watch
-    announce_routes(rollout);
-  });
+  rollout.updates.watch([&] { announce_routes(rollout); });
   rollout.updates.recheck_all(rollout.hooks.examine_finally);
-  cleanup.get();
-
   if (rollout.progress.must_stop() || rollout.failed_launches.any()) return false;
   rollout.routes.verify_all();
   return !rollout.progress.must_stop();
@@ -144,14 +128,14 @@ RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, c
   Rollout rollout{hosts, plan, archives, hooks, emit};
   const auto may_continue = [&] { return !rollout.progress.must_stop(); };
   const auto* trailing = first_trailing_stage(plan);
-  for (auto& stage : plan.stages | std::views::filter(std::not_fn(is_cleanup))) {
+  for (auto& stage : plan.stages) {
     judge_trials(rollout, [&](const Step& trial) { return may_continue() && needs_health(stage, trial); });
     if (&stage == trailing && may_continue() && rollout.routes.are_serving()) announce_routes(rollout);
     run_stage(stage, rollout);
   }
   judge_trials(rollout, [&](const Step&) { return may_continue(); });
 
-  const bool has_succeeded = clean_up_and_verify(rollout);
+  const bool has_succeeded = verify_result(rollout);
   conclude_moves(rollout, has_succeeded);
   if (!has_succeeded) roll_back(rollout);
   const auto is_finished = [](const Stage& stage) { return std::ranges::all_of(stage, &Step::is_done); };
