@@ -36,6 +36,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
   };
 
   const auto check = [&](const Words& deployed) {
+    if (!given.ancestry.is_checked) return success();
     const Wait wait(emit, "", ancestry_activity);
     auto ancestry = given.ancestry;
     ancestry.needs_only_verdict = true;
