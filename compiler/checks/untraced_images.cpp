@@ -63,7 +63,7 @@ std::size_t container_client(const dockerfile::Command& command, std::size_t pro
   return command.size();
 }
 
-/// Most commands do not, and are not parsed.
+/// Returns whether `text` has the name of a container client. A command without one need not be parsed.
 bool mentions_client(model::Typed<std::string> text) {
   return std::ranges::any_of(dockerfile::container_clients,
                              [&](auto client) { return text->find(client) != std::string::npos; });

@@ -228,8 +228,8 @@ std::string render_files(const Manifest& manifest) {
   }
   struct Member {
     std::string hash;
-    std::string_view owner = {},
-                     entries = {};  ///< empty for a separator, which precedes the hashes that it starts
+    std::string_view owner = {};  ///< empty for a separator, which precedes the hashes that it starts
+    std::string_view entries = {};
   };
   std::vector<Member> members;
   for (int i = 0; i < 256; ++i) members.push_back({fmt::format("{:02x}", i)});

@@ -1,3 +1,5 @@
+#include <array>
+
 #include "compiler/formats/artifact/lines.h"
 #include "tests/unit/catch.h"
 
@@ -70,6 +72,20 @@ TEST_CASE("a copy keeps bytes and line numbers") {
   REQUIRE(artifact.origins.size() == 2);
   CHECK(sources.place(artifact.origins[1][0]) == "run.sh:2");
   CHECK(sources.place(artifact.origins[1][1]) == "x.herd:1");
+}
+
+TEST_CASE("lines can follow those that share one origin") {
+  const Span shared{FileId{0}, 1, 2}, own{FileId{0}, 3, 4};
+  LineOrigins origins(2, shared);
+  origins.add(std::array{own, shared});
+  origins.add(std::array{own});
+  const auto of_line = [&](std::size_t line) {
+    return std::vector(origins[line].begin(), origins[line].end());
+  };
+  REQUIRE(origins.size() == 4);
+  CHECK(of_line(1) == std::vector{shared});
+  CHECK(of_line(2) == std::vector{own, shared});
+  CHECK(of_line(3) == std::vector{own});
 }
 
 }  // namespace

@@ -17,6 +17,7 @@ TEST_CASE("natural order is total and compares digits by value") {
       CHECK(natural_less(sorted[i], sorted[j]) == (i < j));
     }
   }
+  CHECK(natural_less("a19", "a100"));  // the common prefix ends inside the numbers
   // Numerically equal strings still have a consistent order.
   CHECK(natural_less("a1", "a01") != natural_less("a01", "a1"));
   CHECK_FALSE(natural_less("a01", "a01"));

@@ -642,7 +642,7 @@ Deployment describe_without_ledger(const Input& input, const artifact::Tree& tre
 
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
   auto deployment = describe_without_ledger(input, tree);
-  deployment.ledger = ledger::ledger_of(input.model);
+  deployment.ledger = *model::derived(input.model, ledger::ledger_of);
   return deployment;
 }
 
