@@ -43,8 +43,9 @@ std::map<std::string, std::string> manifest_lines(const model::Model& model) {
   if (model.of_kind(schema::BlockType::app).empty() || !topology::is_deployable(model)) return lines;
   const auto ledger = model::derived(model, ledger_of);
   for (auto entry = ledger->begin(); entry != ledger->end(); ++entry) {
-    if (is_in_manifest(*ledger, entry))
+    if (is_in_manifest(*ledger, entry)) {
       lines.emplace_hint(lines.end(), "app " + entry->workload, to_text(*entry));
+    }
   }
   return lines;
 }
