@@ -12,7 +12,7 @@ endfunction()
 herdc_lsp_test(features features SET extended)
 herdc_lsp_test(neovim neovim SET extended)
 herdc_lsp_test(robustness robustness SET extended)
-herdc_lsp_test(examples_sample examples ENVIRONMENT STRIDE=61 SET extended)
+herdc_lsp_test(examples_sample examples ENVIRONMENT STRIDE=127 SET extended)
 # Trying every position takes over half an hour of CPU time, so three tests share them.
 foreach(offset RANGE 2)
   herdc_lsp_test(examples_${offset} examples ENVIRONMENT STRIDE=3 OFFSET=${offset} SET sweep)
