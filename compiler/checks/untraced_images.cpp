@@ -71,16 +71,16 @@ bool mentions_client(model::Typed<std::string> text) {
 
 /// Checks one command line. `parts` are shell commands or lists of arguments, which are joined with spaces.
 void check_command_line(std::initializer_list<const model::Value*> parts, DiagnosticSink& sink) {
-  std::vector<model::Typed<std::string>> texts;
+  std::vector<model::Typed<std::string>> strings;
   for (const auto* part : parts) {
     visit_nested(AnyView(part), "", [&](std::string_view, AnyView value) {
-      if (value.as_string()) texts.push_back(value.as_string());
+      if (value.as_string()) strings.push_back(value.as_string());
     });
   }
-  if (std::ranges::none_of(texts, mentions_client)) return;
+  if (std::ranges::none_of(strings, mentions_client)) return;
   std::vector<std::string> words;
   std::vector<Span> spans;
-  for (const auto text : texts) {
+  for (const auto text : strings) {
     std::ranges::move(dockerfile::shell_words(*text), std::back_inserter(words));
     spans.resize(words.size(), text.span());
   }
