@@ -18,6 +18,15 @@ TEST_CASE("parallel loops visit each index exactly once") {
   }
 }
 
+TEST_CASE("the body of a parallel loop may start another loop") {
+  constexpr std::size_t rows = 40, columns = 50;
+  std::vector<int> visits(rows * columns);
+  parallel_for(rows, [&](std::size_t row) {
+    parallel_for(columns, [&](std::size_t column) { ++visits[row * columns + column]; });
+  });
+  CHECK(visits == std::vector<int>(rows * columns, 1));
+}
+
 TEST_CASE("exceptions propagate to the caller") {
   for (const std::size_t failing : {0, 1, 999}) {
     const auto body = [&](std::size_t i) {

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <atomic>
+#include <condition_variable>
 #include <exception>
 #include <list>
+#include <mutex>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace herdc {
 namespace {
@@ -64,25 +67,92 @@ class Thread {
   bool running_ = false;
 };
 
+/// One call of `parallel_for`.
+struct Loop {
+  const std::size_t count;
+  const std::function<void(std::size_t)>& body;
+  std::atomic<std::size_t> next = 0;
+  // These need the lock of the pool.
+  std::size_t threads = 0;  ///< that are in `run`
+  std::exception_ptr exception = {};
+
+  bool has_work() const { return next < count; }
+
+  /// Calls `body` until no index is left. Returns its exception, or null.
+  std::exception_ptr run() {
+    try {
+      for (auto i = next++; i < count; i = next++) body(i);
+      return {};
+    } catch (...) {
+      next = count;
+      return std::current_exception();
+    }
+  }
+};
+
+/// The threads that help with loops. They live as long as the process, because each new thread would have to
+/// fault in a stack and a heap of its own.
+class ThreadPool {
+ public:
+  static ThreadPool& instance() {
+    static auto& pool = *new ThreadPool;  // never destroyed, since its threads never end
+    return pool;
+  }
+
+  /// Runs `loop` on this thread and on the idle workers, and waits for all of them.
+  void run(Loop& loop) {
+    std::unique_lock lock(mutex_);
+    loops_.push_back(&loop);
+    has_loop_.notify_all();
+    join(loop, lock);
+    has_left_loop_.wait(lock, [&] { return loop.threads == 0; });
+    std::erase(loops_, &loop);
+  }
+
+ private:
+  ThreadPool() {
+    constexpr std::size_t stack_bytes = 64u << 20;
+    // More threads would mostly contend for the same directory, and would need more file descriptors.
+    const std::size_t cpus = std::clamp(std::thread::hardware_concurrency(), 1u, 4u);
+    while (workers_.size() + 1 < cpus) workers_.emplace_back(stack_bytes, serve_);
+  }
+
+  void serve() {
+    std::unique_lock lock(mutex_);
+    while (true) {
+      const auto open = std::ranges::find_if(loops_, &Loop::has_work);
+      if (open == loops_.end()) {
+        has_loop_.wait(lock);
+      } else {
+        join(**open, lock);
+      }
+    }
+  }
+
+  void join(Loop& loop, std::unique_lock<std::mutex>& lock) {
+    ++loop.threads;
+    lock.unlock();
+    auto exception = loop.run();
+    lock.lock();
+    if (exception) loop.exception = std::move(exception);
+    if (--loop.threads == 0) has_left_loop_.notify_all();
+  }
+
+  std::mutex mutex_;
+  std::condition_variable has_loop_, has_left_loop_;
+  std::vector<Loop*> loops_;
+  const std::function<void()> serve_ = [this] { serve(); };
+  std::list<Thread> workers_;
+};
+
 }  // namespace
 
 void parallel_for(std::size_t count, const std::function<void(std::size_t)>& body) {
-  constexpr std::size_t worker_stack_bytes = 64u << 20;
-  // More threads would mostly contend for the same directory, and would need more file descriptors.
-  static const std::size_t cpus = std::clamp(std::thread::hardware_concurrency(), 1u, 4u);
-  std::atomic<std::size_t> next = 0;
-  const std::function<void()> work = [&] {
-    try {
-      for (auto i = next++; i < count; i = next++) body(i);
-    } catch (...) {
-      next = count;
-      throw;
-    }
-  };
-  std::list<Thread> workers;
-  while (workers.size() + 1 < std::min(count, cpus)) workers.emplace_back(worker_stack_bytes, work);
-  work();
-  for (auto& worker : workers) worker.join();
+  if (count == 0) return;
+  if (count == 1) return body(0);
+  Loop loop{count, body};
+  ThreadPool::instance().run(loop);
+  if (loop.exception) std::rethrow_exception(loop.exception);
 }
 
 void parallel_for_batches(std::size_t count, const std::function<void(std::size_t, std::size_t)>& body) {

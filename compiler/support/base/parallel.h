@@ -8,9 +8,9 @@ namespace herdc {
 /// Calls `body(i)` once for each `i` in [0, count), on up to one thread per CPU, and waits for all calls.
 ///
 /// The calls run in no particular order and must not share mutable state. The calling thread takes part, so
-/// the work is also done if no thread can be created. The other threads have a stack of 64 MiB, which is
-/// enough to parse at the default nesting limit. If `body` throws, the remaining indices are skipped and one
-/// of the exceptions is rethrown.
+/// the work is also done if no thread can be created or all are busy, and a call may start a loop of its own.
+/// The other threads have a stack of 64 MiB, which is enough to parse at the default nesting limit. If `body`
+/// throws, the remaining indices are skipped and one of the exceptions is rethrown.
 void parallel_for(std::size_t count, const std::function<void(std::size_t)>& body);
 
 /// Splits [0, count) into consecutive batches and calls `body(begin, end)` for each through `parallel_for`.
