@@ -21,6 +21,7 @@ include(cmake/layer.cmake)
 include(cmake/embed.cmake)
 include(cmake/runtime.cmake)
 include(cmake/views.cmake)
+include(cmake/trees.cmake)
 include(cmake/test.cmake)
 include(CTest)
 

@@ -57,6 +57,7 @@ set(stdlib ${CMAKE_SOURCE_DIR}/stdlib)
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${stdlib}/*.herd ${stdlib}/*.sh ${stdlib}/*Dockerfile
   ${stdlib}/*.pl ${stdlib}/*.jq ${stdlib}/*.awk ${stdlib}/*.xml ${stdlib}/*.yml ${stdlib}/*.tmpl ${stdlib}/herd.lock)
 herdc_embed(herdc_pipeline standard_library ${stdlib} ${standard_library})
+herdc_generate_trees(herdc_pipeline)
 
 set(runtime ${CMAKE_SOURCE_DIR}/runtime)
 file(GLOB_RECURSE bash_library CONFIGURE_DEPENDS RELATIVE ${runtime} ${runtime}/*)

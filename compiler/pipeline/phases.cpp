@@ -15,6 +15,7 @@
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"
 #include "compiler/pipeline/default_environment.h"
+#include "compiler/pipeline/library_trees.h"
 #include "compiler/pipeline/registry.h"
 #include "compiler/pipeline/standard_pins.h"
 #include "compiler/pipeline/suppressions.h"
@@ -143,7 +144,7 @@ void load(const Run& run, const std::set<std::string>& extra_modules) {
   const auto& inputs = run.inputs;
   auto& c = run.compilation;
   c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, run.sink, inputs.limits,
-                         extra_modules);
+                         extra_modules, library_trees);
   announce_end("load", run);
 }
 

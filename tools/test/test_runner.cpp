@@ -7,6 +7,7 @@
 
 #include "compiler/frontend/lower/session.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/library_trees.h"
 #include "compiler/pipeline/presentation.h"
 #include "compiler/support/diagnostics/render_text.h"
 
@@ -89,8 +90,8 @@ struct TestSuite {
 TestSuite find_tests(const pipeline::Inputs& inputs) {
   SourceMap sources;
   DiagnosticSink ignored;  // the compilation reports these again
-  const auto program =
-      sema::load(inputs.entry, inputs.project, inputs.standard, sources, ignored, inputs.limits);
+  const auto program = sema::load(inputs.entry, inputs.project, inputs.standard, sources, ignored,
+                                  inputs.limits, {}, pipeline::library_trees);
   const auto symbols = sema::collect_symbols(program, ignored);
   TestSuite suite{symbols.project->tests, {}};
   for (const auto* environment : symbols.project->environments) {

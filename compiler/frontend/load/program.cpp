@@ -28,8 +28,9 @@ struct SourceUnit {
 /// A depth-first loader. It keeps the chain of open files to report `use` cycles.
 class Loader {
  public:
-  Loader(const FileSystem& files, SourceMap& sources, DiagnosticSink& sink, const Limits& limits)
-      : files_(files), sources_(sources), sink_(sink), limits_(limits) {}
+  Loader(const FileSystem& files, SourceMap& sources, DiagnosticSink& sink, const Limits& limits,
+         syntax::ParseCache& cache)
+      : files_(files), sources_(sources), sink_(sink), limits_(limits), cache_(cache) {}
 
   void load_entry(const std::string& path) { load_file(path, Span{}); }
   bool has_missing_files() const { return missing_files_; }
@@ -214,7 +215,7 @@ class Loader {
   SourceMap& sources_;
   DiagnosticSink& sink_;
   const Limits& limits_;
-  syntax::ParseCache cache_;  ///< shared by all files
+  syntax::ParseCache& cache_;
   bool too_many_ = false;
   std::size_t count_ = 0;
   std::vector<Open> open_;
@@ -226,24 +227,14 @@ class Loader {
   std::map<std::string, diagnostics::Diagnostic*> failed_;  ///< the load error of each path
 };
 
-std::string defaults_text(const schema::BlockTypeInfo& block_type) {
-  std::string text = fmt::format("{} defaults {{\n", block_type.name);
-  for (const auto id : block_type.fields) {
-    if (const auto& field = schema::info(id); !field.fallback.empty()) {
-      text += fmt::format("  {} = {}\n", field.name, field.fallback);
-    }
-  }
-  return text + "}\n";
-}
-
 /// The modules of the standard library that the defaults name, by block type.
 using DefaultModules = std::map<std::string, std::set<std::string>>;
 
 /// Parses the defaults of blocks.def as one source file per block type, so that they are evaluated and
 /// displayed like other values.
-ast::File load_defaults(SourceMap& sources, DefaultModules& named, DiagnosticSink& sink) {
+ast::File load_defaults(SourceMap& sources, DefaultModules& named, syntax::ParseCache& cache,
+                        DiagnosticSink& sink) {
   ast::File all;
-  syntax::ParseCache cache;
   for (const auto& block_type : schema::all_block_types()) {
     const auto id = sources.add(fmt::format("std:defaults/{}", block_type.name), defaults_text(block_type));
     auto file = syntax::parse(sources, id, sink, {}, cache);
@@ -283,9 +274,8 @@ void add_needed_modules(const ast::File& file, const DefaultModules& defaults, s
 /// Parses the `wanted` modules that exist, and those that they need.
 StandardModules parse_modules(std::set<std::string> wanted, const ModuleSources& all,
                               const DefaultModules& defaults, const FileSystem& standard, SourceMap& sources,
-                              DiagnosticSink& sink) {
+                              syntax::ParseCache& cache, DiagnosticSink& sink) {
   StandardModules modules;
-  syntax::ParseCache cache;
   while (!wanted.empty()) {
     const auto module = all.find(wanted.extract(wanted.begin()).value());
     if (module == all.end() || modules.contains(module->first)) continue;
@@ -339,6 +329,16 @@ std::string dump_file(const ast::File& file, const SourceMap& sources) {
 
 }  // namespace
 
+std::string defaults_text(const schema::BlockTypeInfo& block_type) {
+  std::string text = fmt::format("{} defaults {{\n", block_type.name);
+  for (const auto id : block_type.fields) {
+    if (const auto& field = schema::info(id); !field.fallback.empty()) {
+      text += fmt::format("  {} = {}\n", field.name, field.fallback);
+    }
+  }
+  return text + "}\n";
+}
+
 void replace_default(Program& program, schema::FieldId field, const std::string& value, Span span) {
   const auto& row = schema::info(field);
   for (auto& defaults : program.defaults.items) {
@@ -366,23 +366,25 @@ std::set<std::string> module_names(const FileSystem& standard) {
 }
 
 StandardModules load_standard(const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink) {
+  syntax::ParseCache cache;
   return parse_modules(module_names(standard), add_module_sources(standard, sources), {}, standard, sources,
-                       sink);
+                       cache, sink);
 }
 
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
              SourceMap& sources, DiagnosticSink& sink, const Limits& limits,
-             const std::set<std::string>& extra_modules) {
+             const std::set<std::string>& extra_modules, std::span<const syntax::PrebuiltTree> prebuilt) {
   Program program;
-  Loader loader(project, sources, sink, limits);
+  syntax::ParseCache cache(prebuilt);
+  Loader loader(project, sources, sink, limits, cache);
   loader.load_entry(entry);
   loader.store(program);
   const auto modules = add_module_sources(standard, sources);
   DefaultModules in_defaults;
-  program.defaults = load_defaults(sources, in_defaults, sink);
+  program.defaults = load_defaults(sources, in_defaults, cache, sink);
   auto wanted = needed_modules(program, in_defaults);
   wanted.insert(extra_modules.begin(), extra_modules.end());
-  program.standard = parse_modules(std::move(wanted), modules, in_defaults, standard, sources, sink);
+  program.standard = parse_modules(std::move(wanted), modules, in_defaults, standard, sources, cache, sink);
   for (const auto& [name, files] : modules) {
     if (!program.standard.contains(name)) program.unloaded_modules.insert(name);
   }

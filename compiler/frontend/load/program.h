@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "compiler/frontend/syntax/ast.h"
+#include "compiler/frontend/syntax/parse_cache.h"
 #include "compiler/model/schema/schema.h"
 #include "compiler/support/base/file_system.h"
 #include "compiler/support/base/limits.h"
@@ -61,7 +62,11 @@ struct Program {
 /// `sink`.
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
              SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {},
-             const std::set<std::string>& extra_modules = {});
+             const std::set<std::string>& extra_modules = {},
+             std::span<const syntax::PrebuiltTree> prebuilt = {});
+
+/// Returns the defaults of a block type in blocks.def as source code.
+std::string defaults_text(const schema::BlockTypeInfo& block_type);
 
 /// Replaces the default of `field`, which must be a string literal, with `value`. A new value gets `span`.
 void replace_default(Program& program, schema::FieldId field, const std::string& value, Span span);

@@ -20,8 +20,6 @@ namespace {
 /// Untouched pages cost no memory.
 constexpr std::size_t stack_per_level = 64u << 10;
 
-constexpr std::size_t max_cache_entries = 1000;  // a few megabytes
-
 /// Runs `work` with at least `bytes` of stack, on a new thread if necessary. Returns false if that fails.
 bool run_with_stack(std::size_t bytes, const std::function<void()>& work) {
   if (stack_left() <= bytes) return run_on_new_thread(bytes, work);
@@ -164,16 +162,6 @@ bool run_parser(Reporter& reporter, const std::function<void()>& work) {
 }
 
 }  // namespace
-
-const antlr_adapter::ParseResult& ParseCache::parse(const std::vector<Token>& tokens) {
-  std::string kinds(tokens.size(), '\0');
-  std::ranges::transform(tokens, kinds.begin(),
-                         [](const Token& token) { return static_cast<char>(token.kind); });
-  const auto known = trees_.find(kinds);
-  if (known != trees_.end()) return known->second;
-  if (trees_.size() == max_cache_entries) trees_.clear();
-  return trees_.emplace(std::move(kinds), antlr_adapter::parse_tokens(tokens)).first->second;
-}
 
 ast::File parse(const SourceMap& sources, FileId id, DiagnosticSink& sink, const Limits& limits) {
   ParseCache cache;

@@ -1,11 +1,9 @@
 #pragma once
 
-#include <string>
-#include <unordered_map>
-#include <vector>
+#include <optional>
 
-#include "compiler/frontend/syntax/antlr/tree.h"
 #include "compiler/frontend/syntax/ast.h"
+#include "compiler/frontend/syntax/parse_cache.h"
 #include "compiler/support/base/limits.h"
 #include "compiler/support/diagnostics/sink.h"
 
@@ -14,18 +12,6 @@ namespace herdc::syntax {
 /// Limits on one source file, as documented in the language reference.
 inline constexpr std::uint64_t max_file_bytes = 16u << 20;
 inline constexpr std::size_t max_tokens = 5'000'000;
-
-/// A cache of parse trees, keyed by the sequence of token kinds.
-///
-/// The grammar sees only token kinds, so declarations with the same structure share one parse tree.
-class ParseCache {
- public:
-  /// Returns the parse tree of one declaration. The reference is valid until the next call.
-  const antlr_adapter::ParseResult& parse(const std::vector<Token>& tokens);
-
- private:
-  std::unordered_map<std::string, antlr_adapter::ParseResult> trees_;
-};
 
 /// Parses one source file and reports its syntax errors to `sink`.
 ///

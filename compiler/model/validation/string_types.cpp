@@ -266,9 +266,9 @@ std::string validate_env_name(std::string_view text) {
 
 std::string validate_label_name(std::string_view text) {
   if (text.starts_with("org.herdc.")) return "the prefix `org.herdc.` is reserved";
-  static const Regex grammar(
-      R"([A-Za-z0-9][A-Za-z0-9_./:@+\[\]-]{0,254})");  // brackets are Traefik's indices
-  return matches(text, grammar)
+  static const Regex grammar(R"([A-Za-z0-9][A-Za-z0-9_./:@+\[\]-]*)");  // brackets are Traefik's indices
+  constexpr std::size_t max_length = 255;  // in the pattern, it would take a millisecond to compile
+  return text.size() <= max_length && matches(text, grammar)
              ? ""
              : "it must consist of letters, digits and `_ . - / : @ + [ ]`, and start with a letter or digit";
 }

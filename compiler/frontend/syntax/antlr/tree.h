@@ -24,6 +24,8 @@ struct Node {
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
   std::vector<Node> children;
+
+  bool operator==(const Node&) const = default;
 };
 
 /// A parse error at the token with index `token`.
