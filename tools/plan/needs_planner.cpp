@@ -8,6 +8,7 @@
 #include "compiler/backend/api/deployment.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/relocations.h"
+#include "compiler/model/tables.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "tools/plan/route_table.h"
@@ -43,24 +44,27 @@ std::set<std::string> find_routed_predecessors(const backend::PlanContext& conte
   std::set<std::string> names;
   const auto& before = context.old_ledger;
   const auto& after = context.new_ledger;
+  std::set<std::string> arrivals;  // the single services that have a new host
+  for (const auto& now : after) {
+    if (now.kind == ledger::Kind::host && ledger::is_single(after, now.workload) &&
+        !ledger::runs_on(before, now.workload, now.host)) {
+      arrivals.insert(now.workload);
+    }
+  }
+  if (arrivals.empty()) return names;
+  const auto is_kept = [&](model::HostId host) { return !context.after.model.hosts[host].is_retired; };
   for (const auto& old : before) {
     if (old.kind != ledger::Kind::host || ledger::runs_on(after, old.workload, old.host)) continue;
     const bool may_be_renamed =
         ledger::is_single(before, old.workload) && ledger::find_workload(after, old.workload) == nullptr;
-    const auto is_successor = [&](const ledger::Entry& now) {
-      return now.kind == ledger::Kind::host && ledger::is_single(after, now.workload) &&
-             !ledger::runs_on(before, now.workload, now.host) &&
-             (now.workload == old.workload || may_be_renamed);
-    };
-    const bool is_host_kept = std::ranges::any_of(context.after.model.hosts, [&](const auto& host) {
-      return host.name == old.host && !host.is_retired;
-    });
-    const auto successor = std::ranges::find_if(after, is_successor);
-    if (is_host_kept && successor != after.end() && had_route(context, old.workload)) {
+    const auto successor = may_be_renamed ? arrivals.begin() : arrivals.find(old.workload);
+    if (successor == arrivals.end()) continue;
+    if (std::ranges::any_of(model::hosts_named(context.after.model, old.host), is_kept) &&
+        had_route(context, old.workload)) {
       names.insert(old.workload);
       found.emplace(fmt::format("{} on {} has a route, and must stop before its successor starts",
                                 old.workload, old.host),
-                    Refused{find_subject(context, successor->workload),
+                    Refused{find_subject(context, *successor),
                             "remove it and its route in one commit, and add the successor in the next"});
     }
   }

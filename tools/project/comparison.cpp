@@ -322,11 +322,12 @@ bool note_outdated_output(const Project& baseline, const std::string& from, cons
   for (const auto& cluster : run.compilation.clusters) {
     const auto root = join_path(output_directory, cluster.tree.name);
     const auto path = join_path(root, output::manifest_name);
-    const auto text = baseline.files->read(path, output::max_file_bytes);
-    if (!text) continue;
+    if (baseline.files->status(path).kind == FileKind::missing) continue;
     output::Content content;
     output::fill(content, cluster.tree, facts_of(baseline, cluster));
-    if (*text == content.manifest_text) continue;
+    if (baseline.files->is_stored_as(path, content.manifest_text)) continue;  // reading it would start git
+    const auto text = baseline.files->read(path, output::max_file_bytes);
+    if (!text || *text == content.manifest_text) continue;
 
     DiagnosticSink unread;
     const auto committed = output::parse_manifest(*text, path, unread);

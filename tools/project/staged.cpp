@@ -195,6 +195,9 @@ class BaselineFiles : public FileSystem {
   Result<std::string> summary(const std::string&, std::string_view, const Summarize&) const override {
     return std::string();
   }
+  bool is_stored_as(const std::string& path, std::string_view bytes) const override {
+    return source_of(path).is_stored_as(path, bytes);
+  }
   std::string location() const override { return committed_->location(); }
 
   /// Returns why a file that the commit has could not be read, if that has happened since the last call.

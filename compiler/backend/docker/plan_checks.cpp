@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "compiler/backend/docker/plan_support.h"
@@ -15,13 +16,14 @@
 namespace herdc::docker {
 namespace {
 
-/// Returns the workloads that write to a location. All jobs accept each other's marker file, so they count as
-/// one, whose name is "".
-std::set<std::string> marker_owners(const ledger::Ledger& ledger, const model::DataLocation& location) {
-  std::set<std::string> owners;
+/// Returns the workloads that write to each location. All jobs accept each other's marker file, so they count
+/// as one, whose name is "".
+std::map<model::DataLocation, std::set<std::string>> marker_owners(const ledger::Ledger& ledger) {
+  std::map<model::DataLocation, std::set<std::string>> owners;
   for (const auto& entry : ledger) {
-    if (entry.kind != ledger::Kind::data || entry.location() != location) continue;
-    owners.insert(ledger::find_workload(ledger, entry.workload)->subject == "job" ? "" : entry.workload);
+    if (entry.kind != ledger::Kind::data) continue;
+    const bool is_job = ledger::find_workload(ledger, entry.workload)->subject == "job";
+    owners[entry.location()].insert(is_job ? "" : entry.workload);
   }
   return owners;
 }
@@ -91,13 +93,16 @@ void check_data_owners(const backend::PlanContext& context) {
     std::set<std::string> owners;
   };
   std::map<std::string, Takeover> takeovers;  // by service, once for all hosts
-  for (const auto& [given, taken] : ledger::handovers(context.old_ledger, context.new_ledger)) {
+  const auto handovers = ledger::handovers(context.old_ledger, context.new_ledger);
+  if (handovers.empty()) return;
+  auto old_owners = marker_owners(context.old_ledger), new_owners = marker_owners(context.new_ledger);
+  for (const auto& [given, taken] : handovers) {
     // A named volume has no marker file.
     if (!taken->is_data() || !taken->value.starts_with('/')) continue;
     if (context.scope.changeable_volumes.contains(taken->name)) continue;
-    const auto staying = marker_owners(context.new_ledger, taken->location());
+    const auto& staying = new_owners[taken->location()];
     const auto stays = [&](const std::string& owner) { return staying.contains(owner); };
-    if (std::ranges::any_of(marker_owners(context.old_ledger, taken->location()), stays)) continue;
+    if (std::ranges::any_of(old_owners[taken->location()], stays)) continue;
     auto& takeover = takeovers.try_emplace(taken->workload, Takeover{taken, {}}).first->second;
     if (takeover.taken == taken) takeover.owners.insert(given->workload);
   }

@@ -116,6 +116,7 @@ void check_renamed_ports(const backend::PlanContext& context) {
 
 void check_moved_health_paths(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
+  if (before.of_kind(schema::BlockType::app).empty()) return;
   DiagnosticSink reported_earlier;
   for (const auto id : after.of_kind(schema::BlockType::proxy)) {
     const auto* old_proxy = checks::find_by_name(before, schema::BlockType::proxy, after[id].name);

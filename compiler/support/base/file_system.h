@@ -42,6 +42,12 @@ class FileSystem {
   virtual Result<std::string> read_link(const std::string& path) const {
     return Failure{"`" + path + "` is not a symbolic link"};
   }
+  /// Returns true if it is known without reading that a file is stored with exactly `bytes`. False says
+  /// nothing.
+  virtual bool is_stored_as([[maybe_unused]] const std::string& path,
+                            [[maybe_unused]] std::string_view bytes) const {
+    return false;
+  }
   /// Returns the path of the root in its repository, or "" if it is the top or in no repository.
   virtual std::string location() const { return ""; }
 

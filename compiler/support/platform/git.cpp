@@ -167,6 +167,11 @@ class RevisionFileSystem : public FileSystem {
     return as_checked_out(path, found->second);
   }
 
+  bool is_stored_as(const std::string& path, std::string_view bytes) const override {
+    const auto found = files_.find(path);
+    return found != files_.end() && is_blob_of(found->second.object, bytes);
+  }
+
  private:
   void add(std::string path, GitEntry entry) {
     if (entry.status.kind == FileKind::directory) {

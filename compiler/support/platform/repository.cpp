@@ -36,6 +36,10 @@ class NestedFileSystem : public FileSystem {
     const auto [files, inner] = resolve(path);
     return files.read_link(inner);
   }
+  bool is_stored_as(const std::string& path, std::string_view bytes) const override {
+    const auto [files, inner] = resolve(path);
+    return files.is_stored_as(inner, bytes);
+  }
   std::string location() const override { return location_; }
 
  private:
