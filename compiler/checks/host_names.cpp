@@ -112,6 +112,7 @@ class HostNameCheck {
       check_host_entries(declaration, string);
       settings.push_back({string.name, string.text, string.span});
     }
+    for (const auto file : model::as<AppView>(declaration).fetch()) check_download(declaration, file.uri());
     const auto service = model::as<ServiceView>(declaration);
     std::set<std::string_view> linked;
     if (service) {
@@ -197,6 +198,24 @@ class HostNameCheck {
           .about(app->span)
           .with_hint("set `network = \"host\"`, or use the `address` of the host");
       return;
+    }
+  }
+
+  /// The agent resolves the hosts of the cluster, but no service and no app.
+  void check_download(const Declaration& app, model::Typed<std::string> uri) {
+    const auto text = uri.value_or("");
+    for (const auto& endpoint : topology::endpoints_in(text)) {
+      const auto targets = workloads_.find(endpoint.host);
+      if (targets == workloads_.end()) continue;
+      const auto target = targets->second.front();
+      auto& finding = sink_
+                          .report(catalog::unresolvable_name, uri.span(), target->name,
+                                  "the agent downloads the file, outside of the task's container")
+                          .about(app.span);
+      if (!target.is_app() && !target.ports().empty()) {
+        finding.with_hint(
+            fmt::format("use `{}.ports.{}.endpoints[0]`", target->path, port_mentioned_in(text, target)));
+      }
     }
   }
 

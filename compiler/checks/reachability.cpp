@@ -305,6 +305,16 @@ void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticS
   }
 }
 
+/// Returns whether `client` may run on another host than `host`. A scheduler can have unknown ones.
+bool runs_elsewhere(const Model& model, DeclId client, HostId host) {
+  if (!topology::has_tasks(model[client])) {
+    return std::ranges::any_of(model.hosts_of(client), [&](HostId own) { return own != host; });
+  }
+  const auto agents = client_hosts(model, model[client]);
+  const auto is_other = [&](const model::Host& agent) { return agent.address != model.hosts[host].address; };
+  return agents.empty() || std::ranges::any_of(agents, is_other);
+}
+
 /// Returns whether a service shows any sign of encrypting its connections itself.
 bool may_use_tls(const Model& model, ServiceView service) {
   constexpr std::string_view signs[] = {"tls", "ssl", "cert", "certs", "certificate"};
@@ -365,13 +375,9 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       return !topology::is_private(entry.second) && entry.second.speaks() != "https";
     };
     if (!target || std::ranges::none_of(target.ports(), is_plain)) return;
-    const auto clients = model.hosts_of(client);
     for (const auto host : target.on()) {
       const auto& address = model.hosts[*host].address;
-      if (!topology::is_public_address(address) ||
-          std::ranges::count(clients, *host) == std::ssize(clients)) {
-        continue;
-      }
+      if (!topology::is_public_address(address) || !runs_elsewhere(model, client, *host)) continue;
       if (reported.insert(id).second) {
         sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
             .as_harm(!may_use_tls(model, target))
@@ -404,9 +410,18 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       }
     }
   }
+  for (const auto& use : model.address_uses) {
+    const auto& client = model[use.from];
+    if (!client.in_use || !topology::has_tasks(client)) continue;
+    const auto is_linked = [&](const topology::Link& link) { return model.id_of(link.target) == use.to; };
+    if (!use.port.empty() || std::ranges::any_of(topology::task_links_of(model, client), is_linked)) {
+      check(use.from, use.to, use.span);
+    }
+  }
   // A service can also find another one by its hosts or addresses.
   for (const auto& edge : model.edges) {
-    if (edge.kind == model::EdgeKind::starts && !edge.named_in_after && !edge.name_use.known()) {
+    if (edge.kind == model::EdgeKind::starts && !edge.named_in_after && !edge.name_use.known() &&
+        !topology::has_tasks(model[edge.from])) {
       check(edge.from, edge.to, edge.span);
     }
   }

@@ -159,12 +159,6 @@ void put_job_options(JobBuilder& builder) {
   }
 }
 
-void put_host_entries(JobBuilder& builder) {
-  for (const auto& entry : topology::task_host_entries(builder.model, builder.declaration, "nomad")) {
-    append(builder.config, "extra_hosts", Document::joined(entry.to_text(), entry.origins));
-  }
-}
-
 /// Writes each file of `config` with a template that has no actions, and mounts it.
 void put_config_files(JobBuilder& builder) {
   const auto config = builder.workload.config();
@@ -272,6 +266,12 @@ void put_mounts(JobBuilder& builder) {
 
 }  // namespace
 
+void put_host_entries(const JobBuilder& builder, Document& config) {
+  for (const auto& entry : topology::task_host_entries(builder.model, builder.declaration, "nomad")) {
+    append(config, "extra_hosts", Document::joined(entry.to_text(), entry.origins));
+  }
+}
+
 void build_driver(JobBuilder& builder) {
   const auto workload = builder.workload;
   auto& task = builder.task;
@@ -291,7 +291,7 @@ void build_driver(JobBuilder& builder) {
   put_container_options(builder);
   put_logging(builder);
   put_job_options(builder);
-  put_host_entries(builder);
+  put_host_entries(builder, builder.config);
   put_mounts(builder);
   put_config_files(builder);
 }

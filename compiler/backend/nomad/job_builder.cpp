@@ -280,6 +280,10 @@ Document build_job(const ClusterContext& cluster, model::DeclId id, DiagnosticSi
   // The generated task comes before any sidecars, because launch.sh reads the first one.
   auto& tasks = *append(builder.group, "Tasks", std::move(builder.task)).as_array();
   std::rotate(tasks.begin(), tasks.end() - 1, tasks.end());
+  for (auto& sidecar : std::span(tasks).subspan(1)) {
+    if (sidecar.string_at("Driver") == "docker")
+      put_host_entries(builder, sidecar.object_at("Config", sidecar.span));
+  }
   append(builder.root, "TaskGroups", std::move(builder.group));
   auto request = Document::object(builder.declaration.span);
   request.put("Job", std::move(builder.root));

@@ -85,6 +85,10 @@ void build_network(JobBuilder& builder);
 void build_placement(JobBuilder& builder);
 void merge_raw_fields(JobBuilder& builder);
 
+/// Adds the names that the app or the job uses to `config`, which holds the Docker options of one of its
+/// tasks.
+void put_host_entries(const JobBuilder& builder, Document& config);
+
 inline Document text(std::string value, Span span) {
   return Document::string(std::move(value), span);
 }

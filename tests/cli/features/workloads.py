@@ -214,6 +214,29 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
             self.declare(f'containerizer = "mesos", network = "{network}", env {{ DB = db.ports.sql.{value} }}', app)
             self.assertEqual(self.reported("HERD4153"), reported)
 
+    def test_a_sidecar_on_nomad_gets_the_names_too(self):
+        nomad = [workload for workload in WORKLOADS if workload.engine == "nomad"]
+        sidecar = '{ Name = "side", Driver = "docker", Config = { image = code }, Env = { DB = db.ports.sql.endpoint } }'
+        self.declare(f"nomad {{ group {{ Tasks = [{sidecar}] }} }}", nomad)
+        self.run_command("build")
+        for workload in nomad:
+            tasks = json.loads(self.definition(workload))["Job"]["TaskGroups"][0]["Tasks"]
+            self.assertEqual(tasks[1]["Config"]["extra_hosts"], ["db:10.0.0.1"])
+
+    def test_a_download_cannot_use_the_name_of_a_service(self):
+        app = [workload for workload in WORKLOADS if workload.engine == "marathon"]
+        for value, reported in ("endpoint", names(app)), ("endpoints[0]", set()):
+            self.declare(f'fetch = ["https://\\(db.ports.sql.{value})/data.tar"]', app)
+            self.assertEqual(self.reported("HERD4153"), reported)
+
+    def test_plain_traffic_to_a_public_address_is_reported(self):
+        for workload in WORKLOADS:  # one at a time, because a server is reported only once
+            for value in "db.ports.sql.endpoint", "db.ports.sql.endpoints[0]":
+                with self.subTest(workload.name, value=value):
+                    self.declare(f"env {{ DB = {value} }}", [workload])
+                    self.replace('"10.0.0.\\(host.number)"', '"198.41.0.\\(host.number)"')
+                    self.assertIn(f"connections from `{workload.name}` to `db`", self.herdc("check").err)
+
     def test_only_hosts_have_links_and_networks(self):
         jobs = [workload for workload in WORKLOADS if workload.kind == "job"]
         for field in "links = [db]", 'networks = ["default"]':
