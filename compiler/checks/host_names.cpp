@@ -50,6 +50,16 @@ std::string address_hint(Workload target, std::string_view text) {
   return hint;
 }
 
+/// Returns "db" for "https://user@db:443/file", and "" for a path.
+std::string_view host_of_url(std::string_view url) {
+  const auto slashes = url.find("://");
+  if (slashes == url.npos) return {};
+  auto authority = url.substr(slashes + 3);
+  authority = authority.substr(0, authority.find_first_of("/?#"));
+  authority.remove_prefix(authority.rfind('@') + 1);
+  return authority.substr(0, authority.find(':'));
+}
+
 class ModelReader : public topology::ClusterReader {
  public:
   explicit ModelReader(const Model& model) : model_(model) {}
@@ -204,18 +214,16 @@ class HostNameCheck {
   /// The agent resolves the hosts of the cluster, but no service and no app.
   void check_download(const Declaration& app, model::Typed<std::string> uri) {
     const auto text = uri.value_or("");
-    for (const auto& endpoint : topology::endpoints_in(text)) {
-      const auto targets = workloads_.find(endpoint.host);
-      if (targets == workloads_.end()) continue;
-      const auto target = targets->second.front();
-      auto& finding = sink_
-                          .report(catalog::unresolvable_name, uri.span(), target->name,
-                                  "the agent downloads the file, outside of the task's container")
-                          .about(app.span);
-      if (!target.is_app() && !target.ports().empty()) {
-        finding.with_hint(
-            fmt::format("use `{}.ports.{}.endpoints[0]`", target->path, port_mentioned_in(text, target)));
-      }
+    const auto targets = workloads_.find(host_of_url(text));
+    if (targets == workloads_.end()) return;
+    const auto target = targets->second.front();
+    auto& finding = sink_
+                        .report(catalog::unresolvable_name, uri.span(), target->name,
+                                "the agent downloads the file, outside of the task's container")
+                        .about(app.span);
+    if (!target.is_app() && !target.ports().empty()) {
+      finding.with_hint(
+          fmt::format("use `{}.ports.{}.endpoints[0]`", target->path, port_mentioned_in(text, target)));
     }
   }
 

@@ -305,14 +305,43 @@ void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticS
   }
 }
 
-/// Returns whether `client` may run on another host than `host`. A scheduler can have unknown ones.
-bool runs_elsewhere(const Model& model, DeclId client, HostId host) {
+enum class Remote { no, possibly, yes };
+
+/// Returns whether `client` runs on another host than `host`. The source need not declare those of a
+/// scheduler.
+Remote runs_elsewhere(const Model& model, DeclId client, HostId host) {
+  const auto answer = [](bool is_remote) { return is_remote ? Remote::yes : Remote::no; };
   if (!topology::has_tasks(model[client])) {
-    return std::ranges::any_of(model.hosts_of(client), [&](HostId own) { return own != host; });
+    return answer(std::ranges::any_of(model.hosts_of(client), [&](HostId own) { return own != host; }));
   }
   const auto agents = client_hosts(model, model[client]);
   const auto is_other = [&](const model::Host& agent) { return agent.address != model.hosts[host].address; };
-  return agents.empty() || std::ranges::any_of(agents, is_other);
+  return agents.empty() ? Remote::possibly : answer(std::ranges::any_of(agents, is_other));
+}
+
+bool is_plain_and_published(PortView port) {
+  return !topology::is_private(port) && port.speaks() != "https";
+}
+
+/// Returns whether `use` gives the tasks of its reader the address of a service of this cluster for
+/// connections without HTTPS.
+bool gives_tasks_a_plain_address(const Model& model, const model::AddressUse& use) {
+  const auto& client = model[use.from];
+  const auto target = model::as<ServiceView>(model[use.to]);
+  if (!client.in_use || !topology::has_tasks(client) || !target || !target->in_use) return false;
+  if (const auto port = target.ports()[use.port]; port && !is_plain_and_published(port)) return false;
+  for (const auto& setting : topology::task_settings_of(model, client)) {
+    for (const auto word : topology::words_in(setting.text)) {
+      const auto is_named = [&](auto host) {
+        return word == model.hosts[*host].name || word == model.hosts[*host].address;
+      };
+      if (std::ranges::any_of(target.on(), is_named) ||
+          (word == target->name && topology::is_used_as_host(setting, word, target))) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 /// Returns whether a service shows any sign of encrypting its connections itself.
@@ -371,16 +400,16 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
   const auto check = [&](DeclId client, DeclId id, Span span) {
     const auto target = model::as<ServiceView>(model[id]);
-    const auto is_plain = [](const auto& entry) {
-      return !topology::is_private(entry.second) && entry.second.speaks() != "https";
-    };
+    const auto is_plain = [](const auto& entry) { return is_plain_and_published(entry.second); };
     if (!target || std::ranges::none_of(target.ports(), is_plain)) return;
     for (const auto host : target.on()) {
       const auto& address = model.hosts[*host].address;
-      if (!topology::is_public_address(address) || !runs_elsewhere(model, client, *host)) continue;
+      if (!topology::is_public_address(address)) continue;
+      const auto remote = runs_elsewhere(model, client, *host);
+      if (remote == Remote::no) continue;
       if (reported.insert(id).second) {
         sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
-            .as_harm(!may_use_tls(model, target))
+            .as_harm(remote == Remote::yes && !may_use_tls(model, target))
             .about(target->span)
             .with_hint("set `encryption = true` in the `cluster` block")
             .with_hint("or set `address` to that of a private network, and `public_address` to this one")
@@ -410,11 +439,13 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       }
     }
   }
+  const auto has_public_host = [&](DeclId id) {
+    return std::ranges::any_of(model.hosts_of(id), [&](HostId host) {
+      return topology::is_public_address(model.hosts[host].address);
+    });
+  };
   for (const auto& use : model.address_uses) {
-    const auto& client = model[use.from];
-    if (!client.in_use || !topology::has_tasks(client)) continue;
-    const auto is_linked = [&](const topology::Link& link) { return model.id_of(link.target) == use.to; };
-    if (!use.port.empty() || std::ranges::any_of(topology::task_links_of(model, client), is_linked)) {
+    if (!reported.contains(use.to) && has_public_host(use.to) && gives_tasks_a_plain_address(model, use)) {
       check(use.from, use.to, use.span);
     }
   }

@@ -216,8 +216,8 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
 
     def test_a_sidecar_on_nomad_gets_the_names_too(self):
         nomad = [workload for workload in WORKLOADS if workload.engine == "nomad"]
-        sidecar = '{ Name = "side", Driver = "docker", Config = { image = code }, Env = { DB = db.ports.sql.endpoint } }'
-        self.declare(f"nomad {{ group {{ Tasks = [{sidecar}] }} }}", nomad)
+        sidecar = 'Name = "side", Driver = "docker", Config = { image = code }, Env = { DB = db.ports.sql.endpoint }'
+        self.declare(f"nomad {{ group {{ Tasks = [{{ {sidecar} }}] }} }}", nomad)
         self.run_command("build")
         for workload in nomad:
             tasks = json.loads(self.definition(workload))["Job"]["TaskGroups"][0]["Tasks"]
@@ -225,17 +225,31 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
 
     def test_a_download_cannot_use_the_name_of_a_service(self):
         app = [workload for workload in WORKLOADS if workload.engine == "marathon"]
-        for value, reported in ("endpoint", names(app)), ("endpoints[0]", set()):
-            self.declare(f'fetch = ["https://\\(db.ports.sql.{value})/data.tar"]', app)
+        for place, reported in ((r"\(db.ports.sql.endpoint)", names(app)), (r"\(db.ports.sql.endpoints[0])", set()),
+                                ("db@files.example.com/db:2", set())):
+            self.declare(f'fetch = ["https://{place}/data.tar"]', app)
             self.assertEqual(self.reported("HERD4153"), reported)
+
+    def plain_traffic(self, workload, value, **options):
+        """Returns the severity of a finding about the connections of `workload` to a public `db`, or None."""
+        self.declare(f"env {{ DB = {value} }}", [workload], **options)
+        self.replace(r'"10.0.0.\(host.number)"', r'"198.41.0.\(host.number)"')
+        found = re.search(rf"(\w+)\[HERD4209]: connections from `{workload.name}` to `db`", self.herdc("check").err)
+        return found and found[1]
 
     def test_plain_traffic_to_a_public_address_is_reported(self):
         for workload in WORKLOADS:  # one at a time, because a server is reported only once
-            for value in "db.ports.sql.endpoint", "db.ports.sql.endpoints[0]":
+            for value in "db.ports.sql.endpoint", "db.ports.sql.endpoints[0]", r'"\(db.hosts[0].address):5432"':
                 with self.subTest(workload.name, value=value):
-                    self.declare(f"env {{ DB = {value} }}", [workload])
-                    self.replace('"10.0.0.\\(host.number)"', '"198.41.0.\\(host.number)"')
-                    self.assertIn(f"connections from `{workload.name}` to `db`", self.herdc("check").err)
+                    self.assertEqual(self.plain_traffic(workload, value), "error")
+
+    def test_plain_traffic_of_a_task_needs_an_address(self):
+        [app] = [workload for workload in WORKLOADS if workload.name == "nomad-app"]
+        for value in "db.ports.sql.listen", r'"a report about \(db.name)"':
+            self.assertIsNone(self.plain_traffic(app, value), value)
+        self.assertIsNone(self.plain_traffic(app, "db.ports.web.endpoints[0]",
+                                             port='allow_from = "cluster" }, web = { listen = 443, speaks = "https"'))
+        self.assertEqual(self.plain_traffic(app, "db.ports.sql.endpoint", more=""), "warning")  # no known agent
 
     def test_only_hosts_have_links_and_networks(self):
         jobs = [workload for workload in WORKLOADS if workload.kind == "job"]
