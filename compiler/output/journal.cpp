@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -15,6 +16,7 @@
 #include "compiler/support/base/parallel.h"
 #include "compiler/support/base/result.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/background_flush.h"
 #include "compiler/support/platform/system.h"
 
 namespace herdc::output {
@@ -241,11 +243,14 @@ enum class Update {
   recovery,  ///< like `large`, because it is unknown what the interrupted build has waited for
 };
 
+std::size_t count_new_files(const Changes& changes) {
+  return changes.added.size() + changes.changed.size() + changes.modes.size();
+}
+
 Update update_for(const WriteJob& work) {
   constexpr std::size_t max_small_update = 32;  // each file costs a flush of the disk
   const auto& changes = work.comparison.changes;
-  const auto count =
-      changes.added.size() + changes.changed.size() + changes.modes.size() + changes.removed.size();
+  const auto count = count_new_files(changes) + changes.removed.size();
   // The name of a new tree, and perhaps of the directories above it, must become durable too.
   return work.tree != nullptr && count <= max_small_update ? Update::small : Update::large;
 }
@@ -426,8 +431,12 @@ Status write_into(const WriteJob& work, const Directory& tree) {
   const auto named = stage->directory().open_below("");
   if (!named) return named.failure();
   JournalBuilder builder(work, tree, *named);
+  constexpr std::size_t many_files = 2000;  // below that, the further flushes cost what they save
+  std::optional<platform::BackgroundFlush> flush;
+  if (count_new_files(work.comparison.changes) >= many_files) flush.emplace(*named);
   const auto journal = builder.stage_all();
   if (!journal) return journal.failure();
+  if (const auto status = flush ? flush->finish() : success(); !status) return status;
   const auto update = update_for(work);
   if (const auto status = commit(tree, *named, *journal, builder.staged_paths(), update); !status) {
     return status;

@@ -171,7 +171,7 @@ def failing_close(checks, scenario):
 def large_tree(checks, program, output, fault):
     """A fault while a large tree is staged leaves the old tree, and a later one is repaired."""
     def build(version, *before):
-        result = run(program, output, version, "1050", before=before)
+        result = run(program, output, version, "2050", before=before)
         return result, state(os.path.join(output, "factual"))
 
     new = build("two")[1]
