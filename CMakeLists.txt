@@ -12,7 +12,7 @@ option(HERDC_UNITY "Compile each library as one translation unit" ON)
 # This build knows what Debian's static libraries depend on. Only Debian and its derivatives have multiarch directories.
 set(has_debian_libraries ${CMAKE_LIBRARY_ARCHITECTURE})
 include(CMakeDependentOption)
-cmake_dependent_option(HERDC_STATIC "Also link a static herdc and pack it as a tarball" ON
+cmake_dependent_option(HERDC_STATIC "Link libraries statically, and pack a fully static herdc as a tarball" ON
                        "has_debian_libraries;CMAKE_BUILD_TYPE STREQUAL Release" OFF)
 
 include(cmake/ccache.cmake)

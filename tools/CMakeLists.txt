@@ -65,5 +65,7 @@ if(NOT HERDC_SANITIZE) # sanitizers have their own
   target_sources(herdc PRIVATE memory.cpp)
   target_link_libraries(herdc PRIVATE mimalloc)
 endif()
-target_link_libraries(herdc PRIVATE herdc_cli Threads::Threads herdc_options)
+if(NOT HERDC_STATIC) # or else cmake/static.cmake links it
+  target_link_libraries(herdc PRIVATE herdc_cli Threads::Threads herdc_options)
+endif()
 set_target_properties(herdc PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -1,5 +1,5 @@
-// Compiles fmt and toml++ from their headers for the statically linked herdc, because Debian ships them only
-// as shared libraries.
+// Compiles fmt and toml++ from their headers for cmake/static.cmake, because Debian ships them only as shared
+// libraries.
 #include <fmt/format-inl.h>
 
 #define TOML_HEADER_ONLY 0

@@ -21,7 +21,7 @@ for file in bin/herdc share/man/man1/herdc.1.gz share/bash-completion/completion
   [[ -s $work/root/usr/$file ]] || fail "/usr/$file is missing"
 done
 depends=$(dpkg-deb --field "${packages[0]}" Depends)
-for library in libc6 libfmt libyaml-cpp libnettle libmimalloc libre2 libtomlplusplus libutf8proc zlib1g libzstd; do
+for library in libc6 libnettle libmimalloc libutf8proc zlib1g libzstd; do
   [[ $depends == *"$library"* ]] || fail "it does not depend on $library: $depends"
 done
 mkdir "$work/shop"
