@@ -20,7 +20,7 @@ defaults:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     container:
       image: debian:12
       options: --privileged --init # some tests create namespaces
@@ -40,11 +40,11 @@ jobs:
           tests/run.sh --preset release --release -R '^integration/(package|static)$'
       - name: Build the packages
         run: |
-          cmake --build build/release --target deb tarball
+          cmake/optimize.sh deb tarball
           mkdir build/dist
           tests/packages.sh cross
           cmake/arm64.sh
-          cp build/release/herdc_*.deb build/{release,arm64}/herdc-*.tar.gz build/dist/
+          cp build/optimized/herdc_*.deb build/{optimized,arm64}/herdc-*.tar.gz build/dist/
           cd build/dist
           sha256sum herdc* >SHA256SUMS
       - uses: actions/upload-artifact@v4

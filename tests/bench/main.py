@@ -26,7 +26,7 @@ def parse_options():
                     for name, text in PARTS.items())
     parser = argparse.ArgumentParser(
         prog="tests/bench/run.sh", formatter_class=argparse.RawDescriptionHelpFormatter,
-        description="Times the commands of $HERDC, or of a release build.",
+        description="Times the commands of $HERDC, or of the optimized build.",
         epilog=f"parts:\n{parts}\nThe comment at the top of run.sh lists the other benchmarks.")
     parser.add_argument("parts", nargs="*", metavar="PART", default=DEFAULT_PARTS, help="run only these parts")
     parser.add_argument("--runs", type=int, metavar="N", help="repeat everything N times, instead of 3 to 15")

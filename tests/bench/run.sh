@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Benchmarks the program that $HERDC names, or else a release build. Run it on an idle machine.
+# Benchmarks the program that $HERDC names, or else that of cmake/optimize.sh. Run it on an idle machine.
 #
 #   tests/bench/run.sh [--runs N] [--small] [PART...]
 #                                   Time the commands on several shapes of input, a build against Pkl and `cp -r`, and
@@ -19,8 +19,8 @@ if [[ ${HERDC-} == */* ]]; then
 fi
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 if [[ -z ${HERDC-} ]]; then
-  tests/build.sh release herdc
-  HERDC=$PWD/build/release/herdc
+  cmake/optimize.sh
+  HERDC=$PWD/build/optimized/herdc
 fi
 export HERDC
 [[ ${1-} != --audit ]] || exec python3 -B tests/bench/audit.py

@@ -281,8 +281,9 @@ Document build_job(const ClusterContext& cluster, model::DeclId id, DiagnosticSi
   auto& tasks = *append(builder.group, "Tasks", std::move(builder.task)).as_array();
   std::rotate(tasks.begin(), tasks.end() - 1, tasks.end());
   for (auto& sidecar : std::span(tasks).subspan(1)) {
-    if (sidecar.string_at("Driver") == "docker")
+    if (sidecar.string_at("Driver") == "docker") {
       put_host_entries(builder, sidecar.object_at("Config", sidecar.span));
+    }
   }
   append(builder.root, "TaskGroups", std::move(builder.group));
   auto request = Document::object(builder.declaration.span);
