@@ -52,9 +52,9 @@ if ! is_profile_current; then
   train
   find "$directory" -name main.cpp.gcda -delete # HERDC_COVERAGE changes that file
   # With partial training, the functions that have not run are optimized as usual, and not for size. While it links,
-  # GCC 12 claims that std::string copies too much (bug 105329).
-  configure '-fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-stringop-overflow' \
-    -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON
+  # GCC 12 wrongly claims that std::string reads and copies too much.
+  quiet='-Wno-missing-profile -Wno-stringop-overflow -Wno-stringop-overread'
+  configure "-fprofile-use -fprofile-partial-training $quiet" -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON
   mv "$stamp.new" "$stamp"
 fi
 build "${@:-herdc}"
