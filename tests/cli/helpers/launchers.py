@@ -2,6 +2,7 @@
 import contextlib
 import hashlib
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -32,7 +33,8 @@ def count_processes(script, launch, *words):
     with tempfile.NamedTemporaryFile("r", errors="replace") as trace:
         with patch_launcher(script, f"exec 9>>{trace.name}; BASH_XTRACEFD=9 PS4='+shell $BASHPID '; set -x"):
             launch(*words)
-        commands = [line.split()[1:3] for line in trace if line.lstrip("+").startswith("shell ")]
+        # Bash writes a long command in parts, so that of another process of a pipeline can start within a line.
+        commands = re.findall(r"\+shell (\d+) (\S+)", trace.read())
     programs = {name for name in {command[-1] for command in commands} - BUILTINS if shutil.which(name)}
     return len({command[0] for command in commands}), sum(command[-1] in programs for command in commands)
 
