@@ -24,7 +24,11 @@ Codes codes_on_small_stack(const std::string& text) {
   };
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
+#ifdef __SANITIZE_THREAD__
+  pthread_attr_setstacksize(&attributes, 2u << 20);  // the sanitizer keeps a thread's state on its stack
+#else
   pthread_attr_setstacksize(&attributes, 1u << 20);
+#endif
   pthread_t thread;
   REQUIRE(pthread_create(&thread, &attributes, call, &work) == 0);
   pthread_join(thread, nullptr);
