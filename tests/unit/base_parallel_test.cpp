@@ -1,3 +1,4 @@
+#include <latch>
 #include <stdexcept>
 #include <vector>
 
@@ -36,6 +37,25 @@ TEST_CASE("exceptions propagate to the caller") {
   }
   CHECK_THROWS_AS(run_on_new_thread(1u << 20, [] { throw std::runtime_error("failed"); }),
                   std::runtime_error);
+}
+
+TEST_CASE("concurrent work runs at the same time, with a stack like that of its caller") {
+  std::latch both(2);
+  std::size_t other_stack = 0;
+  REQUIRE(run_on_new_thread(16u << 20, [&] {
+    run_concurrently([&] { both.arrive_and_wait(); },
+                     [&] {
+                       both.arrive_and_wait();
+                       other_stack = stack_left();
+                     });
+  }));
+  CHECK(other_stack > 8u << 20);
+}
+
+TEST_CASE("concurrent work runs in turn on a thread whose stack is unknown") {
+  std::vector<int> order;
+  run_concurrently([&] { order.push_back(1); }, [&] { order.push_back(2); });
+  CHECK(order == std::vector{1, 2});
 }
 
 TEST_CASE("work does not run if its thread cannot be created") {

@@ -94,8 +94,8 @@ tools::CompileSettings settings_of(const Options& options, Environment& environm
 }
 
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
-                                                 Environment& environment, ProvenanceGraph* origins) {
-  return tools::compile_project(project, settings_of(options, environment), origins);
+                                                 Environment& environment) {
+  return tools::compile_project(project, settings_of(options, environment));
 }
 
 ProjectCheck check_project(const Project& project, const Options& options, Environment& environment) {

@@ -27,10 +27,9 @@ tools::CompileSettings settings_of(const Options& options, Environment& environm
 pin::Settings pin_settings(const Options& options);
 remote::SecretSettings secret_settings(const Project& project, const Options& options);
 tools::ReadSettings read_settings(const Options& options);
-/// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
+/// Compiles `project` as `options` specify.
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
-                                                 Environment& environment,
-                                                 ProvenanceGraph* origins = nullptr);
+                                                 Environment& environment);
 
 /// Calls `tools::check_project` as `options` specify.
 ProjectCheck check_project(const Project& project, const Options& options, Environment& environment);

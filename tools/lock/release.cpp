@@ -45,8 +45,8 @@ Result<ImageName> parse_release(const std::string& reference) {
 /// Finds the version of `use` at the end of the strings, or of the Dockerfile's word, that it is computed
 /// from. Looks only in the project's own files.
 std::set<VersionText> find_version_texts(const image::ThirdPartyImage& use, const model::Model& model,
-                                         const tools::Traced& traced) {
-  const auto& c = traced.run->compilation;
+                                         const tools::CompiledProject& traced) {
+  const auto& c = traced.compilation;
   const bool is_tag_field = use.base.valid() && !model[use.base].is_inline;
   const std::array start{is_tag_field ? model::BaseView(model[use.base]).tag().span() : use.span};
   const auto version = is_tag_field ? use.name.tag : version_suffix(use.name);
@@ -95,12 +95,12 @@ Result<RepositoryUses> find_repository_uses(const ImageName& wanted, const tools
   for (const auto& environment : environments) {
     settings.choices.environment = environment;
     const auto traced = tools::trace(project, settings);
-    for (const auto& cluster : traced.run->compilation.clusters) {
+    for (const auto& cluster : traced->compilation.clusters) {
       for (const auto& use : image::third_party_images(cluster.model)) {
         // A `base` may spell its repository without the default registry.
         const auto name = dockerfile::parse_image_name(use.name.text());
         if (!name || name->repository != wanted.repository || !use.user.valid()) continue;
-        const auto texts = find_version_texts(use, cluster.model, traced);
+        const auto texts = find_version_texts(use, cluster.model, *traced);
         if (!selected.empty() && selected != environment) {
           for (const auto& text : texts) found.other_environments.emplace(text, environment);
           continue;
@@ -109,7 +109,7 @@ Result<RepositoryUses> find_repository_uses(const ImageName& wanted, const tools
           return Failure{fmt::format(
               "{}: the version of `{}` is computed, or chosen by a package; it must end one string in the "
               "project's own files",
-              traced.run->compilation.sources.place(use.span), use.name.text())};
+              traced->compilation.sources.place(use.span), use.name.text())};
         }
         found.versions.insert(use.name.text());
         found.texts.insert(*texts.begin());

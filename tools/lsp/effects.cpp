@@ -19,11 +19,11 @@ struct Comparison {
   std::vector<diagnostics::Diagnostic> findings;      ///< about the new sources
   std::vector<diagnostics::Diagnostic> old_findings;  ///< about the old ones
 
-  Comparison(const tools::Traced& before, const tools::Traced& after) {
-    const auto old_mark = before.run->sink.mark(), mark = after.run->sink.mark();
+  Comparison(tools::CompiledProject& before, tools::CompiledProject& after) {
+    const auto old_mark = before.sink.mark(), mark = after.sink.mark();
     clusters = tools::compare(before, after, {});
-    findings = after.run->sink.take_since(mark);
-    old_findings = before.run->sink.take_since(old_mark);
+    findings = after.sink.take_since(mark);
+    old_findings = before.sink.take_since(old_mark);
   }
 
   ResourceChanges resource_changes() const {
@@ -110,9 +110,9 @@ Span declaration_of(const diff::ResourceChange& planned, const model::Model& mod
 
 }  // namespace
 
-std::vector<GeneratedLines> generated_lines(const tools::Traced& traced, const std::string& path,
+std::vector<GeneratedLines> generated_lines(const tools::CompiledProject& traced, const std::string& path,
                                             std::uint32_t line) {
-  const auto& compilation = traced.run->compilation;
+  const auto& compilation = traced.compilation;
   const auto file = compilation.sources.find(path);
   const auto wanted = [&](Span span) {
     return span.file == file && compilation.sources.start(span).line == line + 1;
@@ -135,8 +135,8 @@ std::vector<GeneratedLines> generated_lines(const tools::Traced& traced, const s
   return found;
 }
 
-std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after) {
-  const auto &old = before.run->compilation, &now = after.run->compilation;
+std::vector<Lens> lenses(tools::CompiledProject& before, tools::CompiledProject& after) {
+  const auto &old = before.compilation, &now = after.compilation;
   std::set<std::string_view> old_items;
   for (const auto item : top_level_items(old)) old_items.insert(old.sources.text(item));
   const auto items = top_level_items(now);
@@ -185,18 +185,17 @@ std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& anal
   }
   for (const auto& settings : analysis.environments()) {
     const auto now = tools::trace(analysis.project, settings);
-    const auto* committed =
-        now.run->sink.has_errors() ? nullptr : workspace.baseline(analysis, settings, now);
+    auto* committed = now->sink.has_errors() ? nullptr : workspace.baseline(analysis, settings, *now);
     if (committed == nullptr) continue;
     const auto& environment = settings.choices.environment;
-    for (const auto& [location, title] : lenses(*committed, now)) {
+    for (const auto& [location, title] : lenses(*committed, *now)) {
       result.push_back({location, environment.empty() ? title : environment + ": " + title});
     }
   }
   return result;
 }
 
-std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
+std::string summarize_plan(tools::CompiledProject& before, tools::CompiledProject& after) {
   const Comparison plan(before, after);
   auto text = summarize(plan.resource_changes());
   for (const auto* findings : {&plan.findings, &plan.old_findings}) {

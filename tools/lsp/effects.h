@@ -18,7 +18,7 @@ struct GeneratedLines {
 };
 /// Returns the generated lines that depend on the zero-based `line` of the source file `path`, as
 /// `herdc blame --impact` does. Of consecutive lines, only the first is listed.
-std::vector<GeneratedLines> generated_lines(const tools::Traced& traced, const std::string& path,
+std::vector<GeneratedLines> generated_lines(const tools::CompiledProject& traced, const std::string& path,
                                             std::uint32_t line);
 
 /// The effect of a change, for the line that starts a top-level block.
@@ -28,7 +28,7 @@ struct Lens {
 };
 /// Compares two compilations without errors. Returns a lens for each block that has changed, and for each
 /// that is affected by a change elsewhere, such as in a data file.
-std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after);
+std::vector<Lens> lenses(tools::CompiledProject& before, tools::CompiledProject& after);
 
 /// Returns the `lenses` of each environment of `analysis` against the last commit, or none while the project
 /// has errors.
@@ -36,6 +36,6 @@ std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& anal
 
 /// Summarizes what a deployment would do to the hosts, with the diagnostics of `herdc plan`. Returns "" if it
 /// would do nothing.
-std::string summarize_plan(const tools::Traced& before, const tools::Traced& after);
+std::string summarize_plan(tools::CompiledProject& before, tools::CompiledProject& after);
 
 }  // namespace herdc::lsp

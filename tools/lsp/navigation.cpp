@@ -116,13 +116,13 @@ std::string deployment_warning(const Analysis& analysis, const tools::Project& r
     auto new_settings = settings;
     if (environment == target.name) new_settings.choices.environment = name;
     const auto before = tools::trace(analysis.project, settings), after = tools::trace(renamed, new_settings);
-    if (before.run->sink.has_errors() || after.run->sink.has_errors()) {
+    if (before->sink.has_errors() || after->sink.has_errors()) {
       if (target.kind != Symbol::Kind::block) return "";
       return fmt::format(
           "Renaming `{}` may replace containers or move data. Fix the errors and run `herdc plan`.",
           target.name);
     }
-    if (const auto summary = summarize_plan(before, after); !summary.empty()) {
+    if (const auto summary = summarize_plan(*before, *after); !summary.empty()) {
       effects.push_back(environment.empty() ? summary : fmt::format("in {}, {}", environment, summary));
     }
   }

@@ -471,11 +471,11 @@ class Server {
     auto result = Json::array();
     for (const auto& settings : analysis.environments()) {
       const auto traced = tools::trace(analysis.project, settings);
-      if (traced.run->sink.has_errors()) {
+      if (traced->sink.has_errors()) {
         throw RequestError{request_failed, "nothing is generated while the project has errors"};
       }
       for (const auto& [name, file, lines] :
-           generated_lines(traced, document.path, params.at("position").get<Point>().line)) {
+           generated_lines(*traced, document.path, params.at("position").get<Point>().line)) {
         if (result.size() >= max_locations) break;
         const auto path = "generated/" + name;
         const auto written = analysis.project.files->read(path, file.bytes.size());

@@ -148,8 +148,8 @@ std::string Workspace::find_entry(const std::string& path) {
   return path;
 }
 
-const tools::Traced* Workspace::baseline(const Analysis& analysis, const tools::CompileSettings& settings,
-                                         const tools::Traced& now) {
+tools::CompiledProject* Workspace::baseline(const Analysis& analysis, tools::CompileSettings settings,
+                                            const tools::CompiledProject& now) {
   const auto& project = analysis.project;
   const auto commit = platform::commit_id(project.root, "HEAD", environment_);
   if (commit.empty()) return nullptr;
@@ -159,9 +159,10 @@ const tools::Traced* Workspace::baseline(const Analysis& analysis, const tools::
     auto files = platform::open_revision(project.root, commit, ignored, environment_);
     if (!files) return nullptr;
     tools::Project committed{project.root, project.entry, std::move(*files)};
-    known = {commit, tools::compile_baseline(committed, "HEAD", settings, *now.run, ignored)};
+    settings.records_provenance = true;
+    known = {commit, tools::compile_baseline(committed, "HEAD", settings, now, ignored)};
   }
-  return known.traced.run->sink.has_errors() ? nullptr : &known.traced;
+  return known.traced->sink.has_errors() ? nullptr : known.traced.get();
 }
 
 }  // namespace herdc::lsp

@@ -59,13 +59,13 @@ class Workspace {
   tools::Project open(const std::string& entry, const Buffers& edits = {}) const;
   /// Returns the compilation of the last commit for one environment of `now`, or null if there is none or it
   /// has errors. The result is valid until the next call.
-  const tools::Traced* baseline(const Analysis& analysis, const tools::CompileSettings& settings,
-                                const tools::Traced& now);
+  tools::CompiledProject* baseline(const Analysis& analysis, tools::CompileSettings settings,
+                                   const tools::CompiledProject& now);
 
  private:
   struct Baseline {
     std::string commit;
-    tools::Traced traced;
+    std::unique_ptr<tools::CompiledProject> traced;
   };
 
   /// What is known about one project.

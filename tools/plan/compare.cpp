@@ -96,9 +96,7 @@ Phrases describe_image(const model::Model& model, model::ImageView image) {
 /// instances, 64MiB".
 Phrases describe_new_declaration(const Revision& before, const Revision& after,
                                  const ResourceChange& planned) {
-  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty()) {
-    return {};
-  }
+  if (planned.kind->declared_by.empty()) return {};
   const auto type = planned.kind->declared_by.front();
   const auto* declaration = checks::find_by_name(after.model, type, planned.name);
   if (declaration == nullptr || checks::find_by_name(before.model, type, planned.name) != nullptr) {
@@ -477,6 +475,7 @@ std::vector<ResourceChange> compare(const Revision& before, const Revision& afte
   const auto notes = address_notes(transition.host_renames, groups);
   std::vector<ResourceChange> resource_changes;
   const auto pairs = pair_up(old, now);
+  std::map<std::pair<const backend::ResourceKind*, std::string>, std::string> descriptions;  // for all hosts
   for (const auto& [key, pair] : pairs) {
     if (is_covered_by_parent(pair.first, pair.second, pairs)) continue;
     for (auto& planned : ResourceDiff(explainer, pair.first, pair.second).steps()) {
@@ -492,7 +491,11 @@ std::vector<ResourceChange> compare(const Revision& before, const Revision& afte
       if (planned.kind->complete_change != nullptr) {
         planned.kind->complete_change(transition, pair.first, planned);
       }
-      planned.description = join(describe_new_declaration(before, after, planned), ", ");
+      if (planned.action == Action::add || planned.action == Action::run) {
+        const auto [description, is_new] = descriptions.try_emplace({planned.kind, planned.name});
+        if (is_new) description->second = join(describe_new_declaration(before, after, planned), ", ");
+        planned.description = description->second;
+      }
       resource_changes.push_back(std::move(planned));
     }
   }

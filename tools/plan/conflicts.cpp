@@ -204,6 +204,7 @@ class FixedValueCheck {
 
 void report_conflicts(const LedgerChange& change, const std::vector<Conflict>& conflicts,
                       DiagnosticSink& sink) {
+  if (conflicts.empty()) return;
   const ledger::Renames renames(change.before, change.after);
   FixedValueCheck fixed_values(change.model, sink);
   std::vector<Conflict> data, others;

@@ -176,6 +176,7 @@ Runs compile_unselected(const Project& project, const CompiledProject& run, Comp
   const auto selected = run.compilation.clusters.front().model.environment_label();
   settings.last = pipeline::Phase::graph;
   settings.observe = {};
+  settings.records_provenance = false;
   for (const auto& name : environments_of(run.compilation.program)) {
     settings.choices = {name, {}};  // `--param` belongs to the selected environment
     if (name != selected) runs.push_back(compile_project(project, settings));
@@ -232,8 +233,8 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
   return check;
 }
 
-ProjectCheck compile_environments(const Project& project, const CompileSettings& settings,
-                                  std::unique_ptr<CompiledProject> first) {
+ProjectCheck compile_selected(const Project& project, const CompileSettings& settings,
+                              std::unique_ptr<CompiledProject> first) {
   ProjectCheck result;
   const bool covers_all = needs_environment(*first);
   result.environments = selected_environments(*first, settings);
@@ -243,6 +244,13 @@ ProjectCheck compile_environments(const Project& project, const CompileSettings&
     const bool is_first = first && (!covers_all || name == model::default_environment);
     result.runs.push_back(is_first ? std::move(first) : compile_project(project, chosen));
   }
+  return result;
+}
+
+ProjectCheck compile_environments(const Project& project, const CompileSettings& settings,
+                                  std::unique_ptr<CompiledProject> first) {
+  const bool covers_all = needs_environment(*first);
+  auto result = compile_selected(project, settings, std::move(first));
   if (settings.last == pipeline::Phase::artifacts && covers_all) {
     for (const auto& run : result.runs) check_conflicts(project, *run, pointers_to(result.runs));
   } else if (settings.last == pipeline::Phase::artifacts) {

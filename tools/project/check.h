@@ -27,6 +27,10 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
 ProjectCheck compile_environments(const Project& project, const CompileSettings& settings,
                                   std::unique_ptr<CompiledProject> first);
 
+/// Works like `compile_environments`, but looks for no conflicts between the environments.
+ProjectCheck compile_selected(const Project& project, const CompileSettings& settings,
+                              std::unique_ptr<CompiledProject> first);
+
 /// Reports to `run` what is wrong only in view of the other environments, which `others` has compiled: shared
 /// resources, retired hosts that none has, and the keys of the secrets. `others` may include `run`.
 void check_conflicts(const Project& project, CompiledProject& run,

@@ -66,20 +66,20 @@ void add_layers(const std::vector<ast::Item>& items, diff::Revision& side) {
 
 class RevisionComparison {
  public:
-  RevisionComparison(const Traced& before, const Traced& after,
+  RevisionComparison(CompiledProject& before, CompiledProject& after,
                      const std::vector<std::string>& changeable_volumes)
       : scope_{.changeable_volumes = {changeable_volumes.begin(), changeable_volumes.end()}},
         before_(before),
         after_(after),
-        old_names_(names_of(before.run->compilation.program)),
-        names_(names_of(after.run->compilation.program)) {}
+        old_names_(names_of(before.compilation.program)),
+        names_(names_of(after.compilation.program)) {}
 
   std::vector<diff::ClusterPreview> preview_clusters() {
     Clusters clusters;
-    for (const auto& cluster : before_.run->compilation.clusters) {
+    for (const auto& cluster : before_.compilation.clusters) {
       clusters[name_of(cluster)].before = &cluster;
     }
-    for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].after = &cluster;
+    for (const auto& cluster : after_.compilation.clusters) clusters[name_of(cluster)].after = &cluster;
     pair_renamed(clusters);
     std::vector<diff::ClusterPreview> previews;
     for (const auto& [name, pair] : clusters) previews.push_back(plan_cluster(pair.before, pair.after));
@@ -98,19 +98,19 @@ class RevisionComparison {
     return cluster.model[cluster.model.cluster].name;
   }
 
-  diff::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
+  diff::Revision side(const pipeline::Cluster* cluster, const CompiledProject& traced,
                       const std::map<std::string, Span>& names) const {
     const auto& [model, graph, third_party, images, tree] = cluster != nullptr ? *cluster : empty_;
-    diff::Revision side{{model, graph, images, tree, traced.run->compilation.sources}, traced.origins, names};
-    for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
-    side.removed = traced.run->compilation.lowered.removed;
+    diff::Revision side{{model, graph, images, tree, traced.compilation.sources}, traced.origins, names};
+    for (const auto& file : traced.compilation.program.files) add_layers(file.items, side);
+    side.removed = traced.compilation.lowered.removed;
     return side;
   }
 
   diff::ClusterPreview plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
-    if (old.tree.name != now.tree.name) diff::check_successor(old, now, after_.run->sink);
-    return diff::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
+    if (old.tree.name != now.tree.name) diff::check_successor(old, now, after_.sink);
+    return diff::plan_cluster(old, now, scope_, after_.sink, before_.sink);
   }
 
   /// Compares a new cluster with the removed one whose hosts it has, because the paths of volumes and backups
@@ -128,7 +128,7 @@ class RevisionComparison {
           old_names.insert(old_name);
         } else {
           diff::check_successor(side(removed.before, before_, old_names_), side(added.after, after_, names_),
-                                after_.run->sink);
+                                after_.sink);
         }
       }
     }
@@ -136,12 +136,18 @@ class RevisionComparison {
   }
 
   const backend::PlanScope scope_;
-  const Traced& before_;
-  const Traced& after_;
+  CompiledProject& before_;
+  CompiledProject& after_;
   const std::map<std::string, Span> old_names_, names_;
   model::Model empty_model_;
   const pipeline::Cluster empty_{empty_model_};  ///< the missing side of an added or removed cluster
 };
+
+CompileSettings for_baseline(CompileSettings settings) {
+  settings.tolerates_harm = true;  // or the commit that removes the harm would be compared with nothing
+  settings.observe = {};           // it belongs to the thread of the other revision
+  return settings;
+}
 
 bool declares_param(const sema::Program& program, const std::string& name) {
   return std::any_of(program.files.begin(), program.files.end(), [&](const ast::File& file) {
@@ -183,29 +189,29 @@ bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
 
 /// Detects a renamed environment: compiles each removed environment of the baseline, and returns the first
 /// that shares a machine with `now`.
-std::optional<Traced> trace_renamed(const Project& baseline, const std::string& from,
-                                    CompileSettings settings, const CompiledProject& failed,
-                                    const CompiledProject& now, Notes& notes, Tracer compile) {
+std::unique_ptr<CompiledProject> compile_renamed(const Project& baseline, const std::string& from,
+                                                 CompileSettings settings, const CompiledProject& failed,
+                                                 const CompiledProject& now, Notes& notes) {
   constexpr std::string_view kind = "environment ";
   const auto chosen = settings.choices.environment;
   const auto there = names_of(now.compilation.program);
   for (const auto& [name, place] : names_of(failed.compilation.program)) {
     if (!name.starts_with(kind) || there.contains(name)) continue;
     settings.choices.environment = name.substr(kind.size());
-    auto traced = compile(baseline, settings);
-    if (traced.run->sink.has_errors() || !share_a_host(*traced.run, now)) continue;
+    auto run = compile_project(baseline, settings);
+    if (run->sink.has_errors() || !share_a_host(*run, now)) continue;
     const auto subject = chosen.empty() ? "the project" : fmt::format("environment `{}`", chosen);
     notes.push_back(fmt::format("{} is compared with `{}` in {}, which has the same hosts", subject,
                                 settings.choices.environment, from));
-    return traced;
+    return run;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 /// Returns an empty baseline, and adds a note that says why.
-Traced empty_baseline(std::string_view why, Notes& notes) {
+std::unique_ptr<CompiledProject> empty_baseline(std::string_view why, Notes& notes) {
   notes.push_back(fmt::format("{}, so everything is new", why));
-  return {{}, std::make_unique<CompiledProject>()};
+  return std::make_unique<CompiledProject>();
 }
 
 bool has_machines(const CompiledProject& run) {
@@ -252,16 +258,6 @@ std::string describe_owners(const std::set<std::string>& owners) {
 
 }  // namespace
 
-Traced trace(const Project& project, const CompileSettings& settings) {
-  Traced traced;
-  traced.run = compile_project(project, settings, &traced.origins);
-  return traced;
-}
-
-Traced compile_untraced(const Project& project, const CompileSettings& settings) {
-  return {{}, compile_project(project, settings)};
-}
-
 Result<Project> open_committed(const Project& project, const std::string& revision, Notes& notes,
                                platform::Environment& environment) {
   auto files = platform::open_revision(project.root, revision, notes, environment);
@@ -277,22 +273,34 @@ Result<Project> open_committed(const Project& project, const std::string& revisi
   return Project{project.root, project.entry, std::move(*files)};
 }
 
-Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
-                        const CompiledProject& now, Notes& notes, Tracer compile) {
-  settings.tolerates_harm = true;  // or the commit that removes the harm would be compared with nothing
+Precompiled precompile_baseline(const Project& baseline, CompileSettings settings) {
+  if (baseline.files->status(baseline.entry).kind == FileKind::missing) return {};
+  settings = for_baseline(settings);
+  auto compiled = compile_selected(baseline, settings, compile_project(baseline, settings));
+  Precompiled runs;
+  for (std::size_t i = 0; i < compiled.runs.size(); ++i) {
+    runs.emplace(compiled.environments[i], std::move(compiled.runs[i]));
+  }
+  return runs;
+}
+
+std::unique_ptr<CompiledProject> compile_baseline(const Project& baseline, const std::string& from,
+                                                  CompileSettings settings, const CompiledProject& now,
+                                                  Notes& notes, std::unique_ptr<CompiledProject> run) {
+  settings = for_baseline(settings);
   if (baseline.files->status(baseline.entry).kind == FileKind::missing) {
     return empty_baseline(baseline.entry + " does not exist in " + from, notes);
   }
-  auto traced = compile(baseline, settings);
-  if (!traced.run->sink.has_errors()) return traced;
+  if (run == nullptr) run = compile_project(baseline, settings);
+  if (!run->sink.has_errors()) return run;
   // The errors may come from a --param or an environment that the baseline does not declare yet.
   auto again = settings;
-  drop_undeclared_params(*traced.run, from, again, notes);
-  const bool is_new_environment = reports(*traced.run, catalog::unknown_environment.code);
-  const bool had_environments = reports(*traced.run, catalog::environment_needed.code);
+  drop_undeclared_params(*run, from, again, notes);
+  const bool is_new_environment = reports(*run, catalog::unknown_environment.code);
+  const bool had_environments = reports(*run, catalog::environment_needed.code);
   if (is_new_environment || had_environments) {
-    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes, compile)) {
-      return std::move(*renamed);
+    if (auto renamed = compile_renamed(baseline, from, again, *run, now, notes)) {
+      return renamed;
     }
     again.choices.environment = "";
   }
@@ -302,17 +310,17 @@ Traced compile_baseline(const Project& baseline, const std::string& from, Compil
     return empty_baseline(
         fmt::format("{} does not declare environment `{}`", from, settings.choices.environment), notes);
   }
-  if (again.choices == settings.choices && !had_environments) return traced;
-  traced = compile(baseline, again);
-  if (needs_environment(*traced.run) && (is_new_environment || had_environments)) {
+  if (again.choices == settings.choices && !had_environments) return run;
+  run = compile_project(baseline, again);
+  if (needs_environment(*run) && (is_new_environment || had_environments)) {
     return empty_baseline(from + " declares only other environments", notes);
   }
-  if (is_new_environment && has_other_machines(*traced.run, now)) {
+  if (is_new_environment && has_other_machines(*run, now)) {
     return empty_baseline(
         fmt::format("{} shares no host with environment `{}`", from, settings.choices.environment), notes);
   }
   if (is_new_environment) notes.push_back(undeclared_note(from, "environment", settings.choices.environment));
-  return traced;
+  return run;
 }
 
 bool note_outdated_output(const Project& baseline, const std::string& from, const CompileSettings& settings,
@@ -360,7 +368,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
   return success();
 }
 
-std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
+std::vector<diff::ClusterPreview> compare(CompiledProject& before, CompiledProject& after,
                                           const std::vector<std::string>& changeable_volumes) {
   return RevisionComparison(before, after, changeable_volumes).preview_clusters();
 }

@@ -7,16 +7,6 @@
 /// Compiles two revisions of a project for `herdc plan`, and compares them.
 namespace herdc::tools {
 
-/// A compilation with provenance.
-struct Traced {
-  ProvenanceGraph origins;
-  std::unique_ptr<CompiledProject> run;
-};
-Traced trace(const Project& project, const CompileSettings& settings);
-/// Leaves the provenance empty, which is faster. Only the explanations of a plan need it, and not its checks.
-Traced compile_untraced(const Project& project, const CompileSettings& settings);
-using Tracer = Traced (*)(const Project& project, const CompileSettings& settings);
-
 /// Notes that tell the user about surprises in what was compared.
 using Notes = std::vector<std::string>;
 
@@ -25,10 +15,20 @@ using Notes = std::vector<std::string>;
 Result<Project> open_committed(const Project& project, const std::string& revision, Notes& notes,
                                platform::Environment& environment);
 
+/// Compilations by the name of their environment.
+using Precompiled = std::map<std::string, std::unique_ptr<CompiledProject>>;
+
+/// Compiles the environments of `baseline` that `settings` select. Unlike `compile_baseline`, this needs
+/// nothing of the other revision, so both can be compiled at the same time.
+Precompiled precompile_baseline(const Project& baseline, CompileSettings settings);
+
 /// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
-/// entry file or has only unrelated environments. `compile` is `trace` or `compile_untraced`.
-Traced compile_baseline(const Project& baseline, const std::string& from, CompileSettings settings,
-                        const CompiledProject& now, Notes& notes, Tracer compile = &trace);
+/// entry file or has only unrelated environments. `run` is null, or the result of `precompile_baseline` for
+/// the environment of `settings`.
+std::unique_ptr<CompiledProject> compile_baseline(const Project& baseline, const std::string& from,
+                                                  CompileSettings settings, const CompiledProject& now,
+                                                  Notes& notes,
+                                                  std::unique_ptr<CompiledProject> run = nullptr);
 
 /// Compares the generated files of `baseline` with `run`, its compilation. Both sides of a plan are compiled
 /// by this herdc, so only this shows what an upgrade changes. Returns true after adding a note with the
@@ -42,7 +42,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 /// Returns the resource changes for each cluster of two compilations without errors, and reports the
 /// diagnostics of the plan to their sinks. See `PlanScope` for `changeable_volumes`.
-std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
+std::vector<diff::ClusterPreview> compare(CompiledProject& before, CompiledProject& after,
                                           const std::vector<std::string>& changeable_volumes);
 
 }  // namespace herdc::tools

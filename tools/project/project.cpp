@@ -18,8 +18,7 @@ Status write_lock_file(const Project& project, const sema::Lock& lock) {
   return directory ? directory->sync() : Status(directory.failure());
 }
 
-std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,
-                                                 ProvenanceGraph* origins) {
+std::unique_ptr<CompiledProject> compile_project(const Project& project, CompileSettings settings) {
   auto run = std::make_unique<CompiledProject>();
   run->root = path_in(project, "");
   run->sink.set_today(settings.today);
@@ -30,13 +29,19 @@ std::unique_ptr<CompiledProject> compile_project(const Project& project, const C
                                 project.entry,
                                 settings.choices,
                                 settings.limits,
-                                origins,
+                                settings.records_provenance ? &run->origins : nullptr,
                                 enabled_optional_rules(settings.selection),
                                 settings.loads_whole_library};
   pipeline::compile_into(run->compilation, inputs, settings.last, run->sink, settings.observe);
+  if (!settings.records_provenance || !run->sink.has_errors()) return run;
   // Recompile without provenance, so that errors look the same as in other commands.
-  if (origins != nullptr && run->sink.has_errors()) return compile_project(project, settings);
-  return run;
+  settings.records_provenance = false;
+  return compile_project(project, settings);
+}
+
+std::unique_ptr<CompiledProject> trace(const Project& project, CompileSettings settings) {
+  settings.records_provenance = true;
+  return compile_project(project, settings);
 }
 
 }  // namespace herdc::tools

@@ -34,17 +34,19 @@ struct CompileSettings {
   pipeline::PhaseObserver observe = {};
   bool tolerates_harm = false;       ///< see `DiagnosticSink::tolerate_harm`
   bool loads_whole_library = false;  ///< see `pipeline::Inputs`
+  bool records_provenance = false;   ///< slower; explanations need it, and no check does
 };
 
 /// A compilation together with its diagnostics.
 struct CompiledProject {
+  ProvenanceGraph origins;  ///< empty without `CompileSettings::records_provenance`
   pipeline::Compilation compilation;
   DiagnosticSink sink;
   std::string root = "";  ///< prefix for project paths in messages, such as "east/"
   FixResolver resolve_fix{compilation.sources};
 };
-/// Compiles `project`. Records provenance in `origins` unless it is null.
-std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,
-                                                 ProvenanceGraph* origins = nullptr);
+std::unique_ptr<CompiledProject> compile_project(const Project& project, CompileSettings settings);
+/// Works like `compile_project`, and records provenance.
+std::unique_ptr<CompiledProject> trace(const Project& project, CompileSettings settings);
 
 }  // namespace herdc::tools

@@ -8,6 +8,7 @@
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/frontend/load/packages.h"
+#include "compiler/support/base/parallel.h"
 #include "compiler/support/platform/git.h"
 #include "tools/plan/conflicts.h"
 #include "tools/project/generate.h"
@@ -154,8 +155,11 @@ Failure with_fetch_advice(const Failure& failure, const std::string& revision) {
 class BaselineFiles : public FileSystem {
  public:
   BaselineFiles(std::unique_ptr<FileSystem> committed, std::string revision, const Project& staged,
-                const GitIndex& index)
-      : committed_(std::move(committed)), revision_(std::move(revision)), staged_(staged), index_(index) {}
+                GitIndex& index)
+      : committed_(std::move(committed)),
+        revision_(std::move(revision)),
+        staged_{staged.root, staged.entry, index.files(staged.root, GitIndex::Scope::inputs)},
+        index_(index) {}
 
   FileStatus status(const std::string& path) const override { return source_of(path).status(path); }
   Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
@@ -227,7 +231,7 @@ class BaselineFiles : public FileSystem {
 
   const std::unique_ptr<FileSystem> committed_;
   const std::string revision_;
-  const Project& staged_;
+  const Project staged_;  ///< has a view of its own, because another thread compiles the staged project
   const GitIndex& index_;
   mutable std::optional<Failure> failure_;
 };
@@ -237,7 +241,7 @@ class BaselineFiles : public FileSystem {
 class Baseline {
  public:
   /// Leaves `project()` null before a first commit.
-  Status open(const Project& staged, const GitIndex& index, const std::string& revision, Notes& notes,
+  Status open(const Project& staged, GitIndex& index, const std::string& revision, Notes& notes,
               platform::Environment& environment) {
     revision_ = revision;
     auto committed = open_committed(staged, revision, gaps_, environment);
@@ -261,17 +265,33 @@ class Baseline {
 
   const Project* project() const { return project_ ? &*project_ : nullptr; }
 
+  /// See `precompile_baseline`.
+  void precompile(const CompileSettings& settings) {
+    if (!project_) return;
+    precompiled_ = precompile_baseline(*project_, without_date(settings));
+    precompile_failure_ = files_->take_failure();
+  }
+
   /// Compiles the baseline of `now`. The result may have errors.
-  Result<Traced> compile(const CompileSettings& settings, const CompiledProject& now, Notes& notes) const {
+  Result<std::unique_ptr<CompiledProject>> compile(const CompileSettings& settings,
+                                                   const CompiledProject& now, Notes& notes) {
+    if (precompile_failure_) return cannot_compare(precompile_failure_->message);
     files_->take_failure();  // the checks do not depend on what was read after the last compilation
-    auto traced = compile_baseline(*project_, revision_, settings, now, notes, &compile_untraced);
+    auto run = compile_baseline(*project_, revision_, without_date(settings), now, notes,
+                                std::move(precompiled_[settings.choices.environment]));
     if (const auto failure = files_->take_failure()) return cannot_compare(failure->message);
-    if (traced.run->sink.has_errors() && !gaps_.empty()) return cannot_compare(join(gaps_, "; "));
+    if (run->sink.has_errors() && !gaps_.empty()) return cannot_compare(join(gaps_, "; "));
     std::ranges::copy(gaps_, std::back_inserter(notes));
-    return traced;
+    return run;
   }
 
  private:
+  /// A suppression that has expired since the commit must not disable the checks.
+  static CompileSettings without_date(CompileSettings settings) {
+    settings.today.clear();
+    return settings;
+  }
+
   Failure cannot_compare(std::string_view reason) const {
     return {fmt::format("cannot compare the change with `{}`: {}", revision_, reason)};
   }
@@ -280,6 +300,8 @@ class Baseline {
   Notes gaps_;  ///< one for each file that git could not reproduce exactly
   std::optional<Project> project_;
   const BaselineFiles* files_ = nullptr;  ///< those of `project_`
+  Precompiled precompiled_;
+  std::optional<Failure> precompile_failure_;
 };
 
 /// Sets the digest of each context to that of its recorded build. Returns false if there is no such build.
@@ -298,29 +320,25 @@ bool use_recorded_digests(CompiledProject& run) {
 
 /// Runs the checks of a plan, and reports to the sink of `run`. Returns the compilation of `baseline`, whose
 /// sink has some of their findings, or null if it has errors. Fails if it cannot be read.
-Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
-                                                      std::unique_ptr<CompiledProject>& run,
+Result<std::unique_ptr<CompiledProject>> check_change(Baseline& committed, CompiledProject& run,
                                                       const std::string& environment, CommitSettings settings,
                                                       Notes& notes) {
   settings.compile.choices.environment = environment;
-  settings.compile.today.clear();  // a suppression that has expired since then must not disable the checks
-  auto compiled = committed.compile(settings.compile, *run, notes);
+  auto compiled = committed.compile(settings.compile, run, notes);
   if (!compiled) return compiled.failure();
   const auto& baseline = *committed.project();
-  auto& before = *compiled;
-  if (before.run->sink.has_errors()) {
+  auto& before = **compiled;
+  if (before.sink.has_errors()) {
     notes.push_back(fmt::format("{} does not compile in {}, so the change is not checked",
                                 path_in(baseline, baseline.entry), settings.baseline));
     return std::unique_ptr<CompiledProject>();
   }
   const auto directory = std::filesystem::path(settings.output_directory).lexically_proximate(baseline.root);
   if (!settings.compile.selection.builds_after_merge) {
-    note_outdated_output(baseline, settings.baseline, settings.compile, *before.run, directory.string(),
-                         notes);
+    note_outdated_output(baseline, settings.baseline, settings.compile, before, directory.string(), notes);
   }
-  use_recorded_digests(*before.run);
-  Traced after{.origins = {}, .run = std::move(run)};
-  for (const auto& cluster : compare(before, after, {})) {
+  use_recorded_digests(before);
+  for (const auto& cluster : compare(before, run, {})) {
     if (cluster.removed.empty()) continue;
     const auto* remover = cluster.needs_planner.empty()
                               ? "The playbook will remove the containers, and so will `herdc deploy --prune`"
@@ -328,8 +346,7 @@ Result<std::unique_ptr<CompiledProject>> check_change(const Baseline& committed,
     notes.push_back(fmt::format("this commit removes {} from {}. {}; the data stays",
                                 join(cluster.removed, ", "), cluster.cluster, remover));
   }
-  run = std::move(after.run);
-  return std::move(before.run);
+  return compiled;
 }
 
 /// Returns the staged files named `name` below `directory`, outer ones first. Omits those that are further
@@ -393,17 +410,27 @@ std::string find_missing_entry(const std::string& generated_directory, GitIndex&
 Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const CommitSettings& settings,
                                   Notes& notes, platform::Environment& environment) {
   Baseline baseline;
-  if (const auto opened = baseline.open(project, index, settings.baseline, notes, environment); !opened) {
-    return opened.failure();
-  }
+  auto opened = success();
+  ProjectCheck check;
+  std::vector<std::size_t> compiled;  // the runs whose source has no error
+  const auto check_staged = [&] {
+    check = compile_environments(project, settings.compile, compile_project(project, settings.compile));
+    for (std::size_t i = 0; i < check.runs.size(); ++i) {
+      if (check.runs[i]->sink.has_errors()) continue;
+      compiled.push_back(i);
+      check_staged_output(project, *check.runs[i], settings.output_directory, index,
+                          settings.compile.selection.builds_after_merge);
+    }
+  };
+  run_concurrently(check_staged, [&] {
+    opened = baseline.open(project, index, settings.baseline, notes, environment);
+    baseline.precompile(settings.compile);
+  });
+  if (!opened) return opened.failure();
 
-  auto check = check_project(project, settings.compile);
   ProjectCheck earlier;
-  for (std::size_t i = 0; i < check.runs.size(); ++i) {
+  for (const auto i : compiled) {
     auto& run = check.runs[i];
-    if (run->sink.has_errors()) continue;
-    check_staged_output(project, *run, settings.output_directory, index,
-                        settings.compile.selection.builds_after_merge);
     if (baseline.project() == nullptr) {  // otherwise this is among the checks of the change
       if (const auto checked = check_builds(project, *run); !checked) return checked.failure();
       continue;
@@ -412,7 +439,7 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
     if (use_recorded_digests(*run)) {
       if (const auto hashed = hash_contexts(project, *run, false); !hashed) return hashed.failure();
     }
-    auto before = check_change(baseline, run, check.environments[i], settings, notes);
+    auto before = check_change(baseline, *run, check.environments[i], settings, notes);
     if (!before) return before.failure();
     if (*before != nullptr) {
       earlier.runs.push_back(std::move(*before));

@@ -165,6 +165,13 @@ std::size_t stack_left() {
   return stack_limit == 0 ? 0 : stack_pointer() - std::min(stack_limit, stack_pointer());
 }
 
+void run_concurrently(const std::function<void()>& first, const std::function<void()>& second) {
+  constexpr std::size_t unit = 1u << 20;  // some systems accept only whole pages
+  Thread other(stack_left() / unit * unit, second);
+  first();
+  if (!other.join()) second();
+}
+
 bool run_on_new_thread(std::size_t stack_bytes, const std::function<void()>& work) {
   return Thread(stack_bytes, work).join();
 }

@@ -355,15 +355,14 @@ std::string entry_file_for(const Options& options, Environment& environment) {
 int run_blame(const Options& options, Environment& environment) {
   const auto project = open_project(entry_file_for(options, environment), environment);
   if (!project) return exit_fatal;
-  ProvenanceGraph origins;
-  const auto run = compile_project(*project, options, environment, &origins);
+  const auto run = tools::trace(*project, settings_of(options, environment));
   if (auto name = environment_of_tree(*run, options.generated_location); !name.empty()) {
     auto chosen = options;
     chosen.choices.environment = std::move(name);
     return run_blame(chosen, environment);
   }
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
-  return Blame(*project, options, environment, *run, origins).run();
+  return Blame(*project, options, environment, *run, run->origins).run();
 }
 
 }  // namespace herdc::cli

@@ -8,6 +8,7 @@
 
 #include "compiler/formats/artifact/advice.h"
 #include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/parallel.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/repository.h"
@@ -23,40 +24,27 @@ namespace herdc::cli {
 namespace {
 
 using tools::Notes;
-using tools::Traced;
 
 /// Opens the baseline given by `--from`: a source directory or a git revision. Without that option, the
 /// baseline of a project without commits is empty.
-std::optional<Project> open_baseline(const Project& project, const Options& options, Notes& notes,
-                                     Environment& environment) {
-  Project baseline{options.from, project.entry, nullptr};
+Result<Project> open_baseline(const Project& project, const Options& options, Notes& notes,
+                              Environment& environment) {
   if (!options.from.empty()) {
     if (auto files = platform::open_working_tree(options.from, environment)) {
       if (options.from.find('/') == std::string::npos &&
           !platform::commit_id(project.root, options.from, environment).empty()) {
-        report_fatal(fmt::format("`{0}` is both a directory and a git revision; use `./{0}` for the "
-                                 "directory or `refs/heads/{0}` for the branch",
-                                 options.from),
-                     environment);
-        return std::nullopt;
+        return Failure{
+            fmt::format("`{0}` is both a directory and a git revision; use `./{0}` for the "
+                        "directory or `refs/heads/{0}` for the branch",
+                        options.from)};
       }
-      baseline.files = std::move(*files);
-      return baseline;
+      return Project{options.from, project.entry, std::move(*files)};
     }
   }
-  baseline.root = project.root;
-  if (!options.has_from && platform::has_no_history(project.root, environment)) {
-    notes.push_back(
-        "the project has no git commit; `herdc deploy --dry-run` compares with the hosts instead");
-    baseline.files = std::make_unique<MemoryFileSystem>();
-    return baseline;
-  }
   auto committed = tools::open_committed(project, options.from, notes, environment);
-  if (!committed) {
-    report_fatal(committed.failure().message, environment);
-    return std::nullopt;
-  }
-  return std::move(*committed);
+  if (committed || options.has_from || !platform::has_no_history(project.root, environment)) return committed;
+  notes.push_back("the project has no git commit; `herdc deploy --dry-run` compares with the hosts instead");
+  return Project{project.root, project.entry, std::make_unique<MemoryFileSystem>()};
 }
 
 /// Notes new input files that git ignores, because other checkouts would build different images.
@@ -128,55 +116,16 @@ void show_plan_diagnostics(const ProjectCheck& check, const Options& options, En
   environment.err << quota.summary();
 }
 
-/// One revision of the project, compiled for each selected environment.
-struct PlanSide {
-  std::vector<std::string> environments;
-  std::vector<Traced> traces = {};
-
-  /// Takes the compilations out of `traces`, and merges their diagnostics.
-  ProjectCheck merge() {
-    ProjectCheck check;
-    check.environments = environments;
-    for (auto& traced : traces) check.runs.push_back(std::move(traced.run));
-    tools::merge_findings(check);
-    return check;
-  }
-};
-
-tools::CompileSettings in_environment(tools::CompileSettings settings, const std::string& name) {
-  settings.choices.environment = name;
-  return settings;
-}
-
-PlanSide trace_environments(const Project& project, const tools::CompileSettings& settings) {
-  auto first = trace(project, settings);
-  PlanSide side{.environments = selected_environments(*first.run, settings)};
-  if (!needs_environment(*first.run)) {
-    tools::check_other_environments(project, settings, *first.run);
-    side.traces.push_back(std::move(first));
-    return side;
-  }
-  std::vector<const CompiledProject*> runs;
-  for (const auto& name : side.environments) {
-    const bool is_first = first.run != nullptr && name == model::default_environment;
-    side.traces.push_back(is_first ? std::exchange(first, {})
-                                   : trace(project, in_environment(settings, name)));
-    runs.push_back(side.traces.back().run.get());
-  }
-  for (const auto& traced : side.traces) tools::check_conflicts(project, *traced.run, runs);
-  return side;
-}
-
 /// Notes the environments of the baseline that were not compared, because the project no longer has them.
-void note_removed_environments(const PlanSide& before, const CompiledProject& now, Notes& notes) {
+void note_removed_environments(const ProjectCheck& before, const CompiledProject& now, Notes& notes) {
   auto remaining = tools::environments_of(now.compilation.program);
-  for (const auto& traced : before.traces) {  // a renamed environment was compared under its old name
-    for (const auto& cluster : traced.run->compilation.clusters) {
+  for (const auto& run : before.runs) {  // a renamed environment was compared under its old name
+    for (const auto& cluster : run->compilation.clusters) {
       remaining.push_back(cluster.model.environment_label());
     }
   }
-  for (const auto& traced : before.traces) {
-    for (const auto& name : tools::environments_of(traced.run->compilation.program)) {
+  for (const auto& run : before.runs) {
+    for (const auto& name : tools::environments_of(run->compilation.program)) {
       if (std::ranges::count(remaining, name) > 0) continue;
       notes.push_back(
           fmt::format("environment `{}` was removed; its hosts keep running what they have", name));
@@ -204,18 +153,22 @@ std::vector<diff::TrustChange> merge_trust(const std::vector<std::vector<diff::T
 /// The comparison of a project with its baseline, in all selected environments.
 class PlanCommand {
  public:
-  PlanCommand(const Project& project, const Project& baseline, Notes& notes, const Options& options,
-              Environment& environment)
-      : project_(project), baseline_(baseline), notes_(notes), options_(options), environment_(environment) {}
+  PlanCommand(const Project& project, const Options& options, Environment& environment)
+      : project_(project), options_(options), environment_(environment) {
+    settings_.records_provenance = true;
+  }
 
   /// Prints the plan and its diagnostics. Returns the exit status.
   int run() {
+    if (const auto compiled = compile_both(); !compiled) {
+      return report_fatal(compiled.failure().message, environment_);
+    }
     if (has_errors(*now_)) return show_errors();
-    compile_baselines();
+    choose_baselines();
     for (const auto& note : distinct_notes()) environment_.err << fmt::format("note: {}\n", printable(note));
     if (has_errors(*before_)) {
-      auto check = before_->merge();
-      take_findings(check, options_, environment_);
+      tools::merge_findings(*before_);
+      take_findings(*before_, options_, environment_);
       return report_fatal("cannot compare: the sources of --from " + options_.from + " do not compile",
                           environment_);
     }
@@ -224,9 +177,32 @@ class PlanCommand {
   }
 
  private:
-  static bool has_errors(const PlanSide& side) {
-    return std::ranges::any_of(side.traces,
-                               [](const Traced& traced) { return traced.run->sink.has_errors(); });
+  static bool has_errors(const ProjectCheck& side) {
+    return std::ranges::any_of(side.runs, [](const auto& run) { return run->sink.has_errors(); });
+  }
+
+  /// Fails if the baseline or a build context cannot be read.
+  Status compile_both() {
+    auto own = success(), old = success();
+    run_concurrently([&] { own = compile_project(); }, [&] { old = precompile_baseline(); });
+    return old ? own : old;
+  }
+
+  Status compile_project() {
+    *now_ = tools::compile_environments(project_, settings_, tools::compile_project(project_, settings_));
+    if (has_errors(*now_)) return success();
+    for (const auto& run : now_->runs) {
+      if (const auto hashed = hash_contexts(project_, *run, false); !hashed) return hashed;
+    }
+    return success();
+  }
+
+  Status precompile_baseline() {
+    auto opened = open_baseline(project_, options_, notes_, environment_);
+    if (!opened) return opened.failure();
+    baseline_ = std::move(*opened);
+    precompiled_ = tools::precompile_baseline(baseline_, settings_);
+    return success();
   }
 
   /// Each environment adds the same notes about the baseline.
@@ -245,90 +221,105 @@ class PlanCommand {
 
   /// Shows what is known although the project does not compile.
   int show_errors() {
-    auto check = now_->merge();
+    tools::merge_findings(*now_);
     diff::Preview plan;
     plan.trust = compare_trust(nullptr, nullptr);
     plan.notes = distinct_notes();
-    add_findings(check, "", plan);
+    add_findings(*now_, "", plan);
     environment_.out << show(plan, options_);
-    return take_findings(check, options_, environment_);
+    return take_findings(*now_, options_, environment_);
   }
 
-  void compile_baselines() {
-    for (std::size_t i = 0; i < now_->traces.size(); ++i) {
-      const auto& run = *now_->traces[i].run;
-      const auto settings = in_environment(settings_, now_->environments[i]);
-      before_->traces.push_back(compile_baseline(baseline_, options_.from, settings, run, notes_));
+  /// Gives each environment of the project its baseline.
+  void choose_baselines() {
+    before_->environments = now_->environments;
+    auto settings = settings_;
+    for (std::size_t i = 0; i < now_->runs.size(); ++i) {
+      const auto& run = *now_->runs[i];
+      settings.choices.environment = now_->environments[i];
+      before_->runs.push_back(compile_baseline(baseline_, options_.from, settings, run, notes_,
+                                               std::move(precompiled_[now_->environments[i]])));
       note_ignored(project_, baseline_, run, notes_, environment_);
-      const auto& before = *before_->traces.back().run;
+      const auto& before = *before_->runs.back();
       if (!before.sink.has_errors() &&
           tools::note_outdated_output(baseline_, options_.from, settings, before, "generated", notes_)) {
         outdated_environments_.insert(now_->environments[i]);
       }
     }
     if (options_.choices.environment.empty()) {
-      note_removed_environments(*before_, *now_->traces.front().run, notes_);
+      note_removed_environments(*before_, *now_->runs.front(), notes_);
     }
   }
 
   /// Returns the plan without its findings, which it reports to the sinks. Fails if a context is unreadable.
   Result<diff::Preview> compare_environments() {
-    auto accounted = options_.changeable_volumes;
-    accounted.insert(accounted.end(), options_.moved_volumes.begin(), options_.moved_volumes.end());
-    accounted.insert(accounted.end(), options_.restored_volumes.begin(), options_.restored_volumes.end());
-    diff::Preview plan;
-    std::vector<std::vector<diff::TrustChange>> trust;
-    for (std::size_t i = 0; i < now_->traces.size(); ++i) {
-      const auto &before = before_->traces[i], &now = now_->traces[i];
-      for (const auto& status :
-           {hash_contexts(baseline_, *before.run, true), hash_contexts(project_, *now.run, false)}) {
-        if (!status) return status.failure();
-      }
-      for (auto& cluster : compare(before, now, accounted)) {
-        cluster.environment = now_->environments[i];
-        cluster.is_baseline_outdated = outdated_environments_.contains(cluster.environment);
-        plan.clusters.push_back(std::move(cluster));
-      }
-      trust.push_back(compare_trust(&before.run->compilation, &now.run->compilation));
+    for (const auto& run : before_->runs) {
+      if (const auto hashed = hash_contexts(baseline_, *run, true); !hashed) return hashed.failure();
     }
-    plan.trust = merge_trust(trust, now_->environments);
+    diff::Preview plan;
+    run_concurrently([&] { plan.clusters = compare_resources(); }, [&] { plan.trust = compare_all_trust(); });
     plan.notes = distinct_notes();
     return plan;
   }
 
+  /// Reads no file.
+  std::vector<diff::ClusterPreview> compare_resources() {
+    auto accounted = options_.changeable_volumes;
+    accounted.insert(accounted.end(), options_.moved_volumes.begin(), options_.moved_volumes.end());
+    accounted.insert(accounted.end(), options_.restored_volumes.begin(), options_.restored_volumes.end());
+    std::vector<diff::ClusterPreview> clusters;
+    for (std::size_t i = 0; i < now_->runs.size(); ++i) {
+      for (auto& cluster : compare(*before_->runs[i], *now_->runs[i], accounted)) {
+        cluster.environment = now_->environments[i];
+        cluster.is_baseline_outdated = outdated_environments_.contains(cluster.environment);
+        clusters.push_back(std::move(cluster));
+      }
+    }
+    return clusters;
+  }
+
+  std::vector<diff::TrustChange> compare_all_trust() const {
+    std::vector<std::vector<diff::TrustChange>> trust;
+    for (std::size_t i = 0; i < now_->runs.size(); ++i) {
+      trust.push_back(compare_trust(&before_->runs[i]->compilation, &now_->runs[i]->compilation));
+    }
+    return merge_trust(trust, now_->environments);
+  }
+
   int show_plan(diff::Preview& plan) {
-    const auto now = std::make_shared<ProjectCheck>(now_->merge());
-    const auto before = std::make_shared<ProjectCheck>(before_->merge());
+    tools::merge_findings(*now_);
+    tools::merge_findings(*before_);
     if (const auto settings = tools::read_settings(*project_.files);
         settings && settings->builds_after_merge) {
       const tools::Selection after_merge{{}, {}, {}, true};
-      std::erase_if(now->found, [&](const auto& found) {
+      std::erase_if(now_->found, [&](const auto& found) {
         return !tools::is_selected(found.diagnostic.code, after_merge);
       });
     }
-    tools::mark_known_warnings(*now, *before);
-    const auto known = options_.verbose ? 0 : drop_known_warnings(*now);
-    add_findings(*now, "", plan);
-    add_findings(*before, diff::old_revision_suffix, plan);
+    tools::mark_known_warnings(*now_, *before_);
+    const auto known = options_.verbose ? 0 : drop_known_warnings(*now_);
+    add_findings(*now_, "", plan);
+    add_findings(*before_, diff::old_revision_suffix, plan);
     environment_.out << show(plan, options_);
-    show_plan_diagnostics(*now, options_, environment_);
-    show_plan_diagnostics(*before, options_, environment_);
+    show_plan_diagnostics(*now_, options_, environment_);
+    show_plan_diagnostics(*before_, options_, environment_);
     environment_.err << tools::describe_known_warnings(known);
-    environment_.retained.insert(environment_.retained.end(), {now_, before_, now, before});
+    environment_.retained.insert(environment_.retained.end(), {now_, before_});
 
     int code = options_.exit_code && changes_something(plan) ? exit_findings : exit_success;
-    for (const auto& run : now->runs) code = std::max(code, exit_code_of(*run));
+    for (const auto& run : now_->runs) code = std::max(code, exit_code_of(*run));
     return code;
   }
 
   const Project& project_;
-  const Project& baseline_;
-  Notes& notes_;
   const Options& options_;
   Environment& environment_;
-  const tools::CompileSettings settings_ = settings_of(options_, environment_);
-  const std::shared_ptr<PlanSide> now_ = std::make_shared<PlanSide>(trace_environments(project_, settings_));
-  const std::shared_ptr<PlanSide> before_ = std::make_shared<PlanSide>(PlanSide{now_->environments});
+  tools::CompileSettings settings_ = settings_of(options_, environment_);
+  Notes notes_;
+  Project baseline_;
+  tools::Precompiled precompiled_;
+  const std::shared_ptr<ProjectCheck> now_ = std::make_shared<ProjectCheck>();
+  const std::shared_ptr<ProjectCheck> before_ = std::make_shared<ProjectCheck>();
   std::set<std::string> outdated_environments_;  ///< see `ClusterPreview::is_baseline_outdated`
 };
 
@@ -344,9 +335,7 @@ int run_plan(const Options& options, Environment& environment) {
                          options.file),
         environment);
   }
-  Notes notes;
-  const auto baseline = open_baseline(*project, options, notes, environment);
-  return baseline ? PlanCommand(*project, *baseline, notes, options, environment).run() : exit_fatal;
+  return PlanCommand(*project, options, environment).run();
 }
 
 }  // namespace herdc::cli

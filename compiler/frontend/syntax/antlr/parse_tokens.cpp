@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <mutex>
+
 #include "Herd.h"
 #include "compiler/frontend/syntax/antlr/error_strategy.h"
 
@@ -97,6 +99,8 @@ ParseResult failed(std::string_view why) {
 }  // namespace
 
 ParseResult parse_tokens(std::span<const Token> tokens) {
+  static std::mutex mutex;  // all parsers share the runtime's caches, which it locks only in part
+  const std::lock_guard lock(mutex);
   try {
     return parse_unguarded(tokens);
   } catch (const std::bad_alloc&) {
