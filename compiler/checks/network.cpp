@@ -9,6 +9,7 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/jobs.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
@@ -195,7 +196,7 @@ bool is_configured_port(const Model& model, ServiceView service, std::int64_t po
 }
 
 /// Returns the port of `service` whose `listen` or `host_port`, as selected by `field`, is `number`.
-PortView find_port(ServiceView service, model::Typed<std::int64_t> (PortView::*field)() const,
+PortView find_port(Workload service, model::Typed<std::int64_t> (PortView::*field)() const,
                    std::int64_t number) {
   for (const auto& [name, port] : service.ports()) {
     if ((port.*field)() == number) return port;
@@ -209,22 +210,37 @@ class LocalhostCheck {
       : model_(model), services_(all<ServiceView>(model)), sink_(sink) {}
 
   void run() {
-    for (const auto service : services_) {
-      if (service.network() == "bridge") check(service);
+    for (const auto processes = all_processes(model_); const auto& [workload, strings] : *processes) {
+      if (is_alone_on_localhost(workload, model::as<AppView>(*workload))) check_settings(workload, strings);
+      if (!workload.is_app() && workload.network() == "bridge") check_health(ServiceView(*workload));
+    }
+    for (const auto job : all<model::JobView>(model_)) {
+      const auto service = model::as_service(*job);
+      const Workload workload(service);
+      if (is_alone_on_localhost(workload, job)) check_settings(workload, process_strings(workload));
     }
   }
 
  private:
-  void check(ServiceView service) {
+  /// The raw settings of a scheduler can add a sidecar, which shares the network of the `task`.
+  static bool is_alone_on_localhost(Workload workload, auto task) {
+    return workload.image() && workload.network().value_or("bridge") == "bridge" && !task.nomad() &&
+           !task.kubernetes();
+  }
+
+  void check_settings(Workload workload, const std::vector<ProcessString>& strings) {
     // A bare `localhost:PORT` may be a listen address. A URL scheme, or a variable that is named after the
     // owner of the port, shows that the process connects to it.
-    for (const auto& [name, text, span] : process_strings(service)) {
+    for (const auto& [name, text, span] : strings) {
       const auto number = model::loopback_port_in(text);
       if (number && !is_for_browsers(name, text) &&
           (text.find("://") != std::string::npos || is_named_after_owner(name, *number))) {
-        check_declared_port(service, *number, span);
+        check_declared_port(workload, *number, span);
       }
     }
+  }
+
+  void check_health(ServiceView service) {
     for (const auto& [number, word] : model::probed_ports(*service)) {
       if (!is_configured_port(model_, service, number) && !check_declared_port(service, number, word->span) &&
           has_known_contents(model_, service.image())) {
@@ -252,7 +268,7 @@ class LocalhostCheck {
   }
 
   /// Reports a port that exists only outside the container. Returns whether any service declares the port.
-  bool check_declared_port(ServiceView service, std::int64_t number, Span span) {
+  bool check_declared_port(Workload service, std::int64_t number, Span span) {
     constexpr const char* published = "that port is published on the host, not inside the container";
     if (find_port(service, &PortView::listen, number)) return true;
     if (const auto own = find_port(service, &PortView::host_port, number)) {
@@ -289,7 +305,7 @@ class LocalhostCheck {
     }
   }
 
-  void report_own_port(ServiceView service, std::int64_t number, Span span, PortView port, const char* note) {
+  void report_own_port(Workload service, std::int64_t number, Span span, PortView port, const char* note) {
     const auto listen = std::to_string(*port.listen());
     sink_.report(catalog::wrong_localhost_port, span, service->path, number)
         .about(service->span)

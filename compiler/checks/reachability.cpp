@@ -396,9 +396,14 @@ void check_links(const Model& model, DiagnosticSink& sink) {
 /// Reports each service once. Whether a program encrypts its connections is known only if its ports speak
 /// HTTPS.
 void check_public_traffic(const Model& model, DiagnosticSink& sink) {
-  if (topology::encryption_of(model)) return;
+  const bool is_encrypted = static_cast<bool>(topology::encryption_of(model));
   std::set<DeclId> reported;
   const auto check = [&](DeclId client, DeclId id, Span span) {
+    // The nodes of such an engine are no hosts of the cluster, so they are outside its tunnel.
+    const bool can_use_tunnel =
+        !topology::has_tasks(model[client]) ||
+        model::engine_with(model, model[client], &schema::EngineTraits::has_own_nodes) == nullptr;
+    if (is_encrypted && can_use_tunnel) return;
     const auto target = model::as<ServiceView>(model[id]);
     const auto is_plain = [](const auto& entry) { return is_plain_and_published(entry.second); };
     if (!target || std::ranges::none_of(target.ports(), is_plain)) return;
@@ -407,14 +412,16 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       if (!topology::is_public_address(address)) continue;
       const auto remote = runs_elsewhere(model, client, *host);
       if (remote == Remote::no) continue;
-      if (reported.insert(id).second) {
-        sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
-            .as_harm(remote == Remote::yes && !may_use_tls(model, target))
-            .about(target->span)
-            .with_hint("set `encryption = true` in the `cluster` block")
-            .with_hint("or set `address` to that of a private network, and `public_address` to this one")
-            .with_hint("if the programs encrypt the connections themselves, suppress this");
-      }
+      if (!reported.insert(id).second) return;
+      auto& finding = sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
+                          .as_harm(remote == Remote::yes && !may_use_tls(model, target))
+                          .about(target->span);
+      if (can_use_tunnel) finding.with_hint("set `encryption = true` in the `cluster` block");
+      finding
+          .with_hint(
+              fmt::format("{}set `address` to that of a private network, and `public_address` to this one",
+                          can_use_tunnel ? "or " : ""))
+          .with_hint("if the programs encrypt the connections themselves, suppress this");
       return;
     }
   };

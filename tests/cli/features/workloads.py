@@ -168,6 +168,7 @@ class Workloads(History):
                 ("db.ports.sql.endpoints[0]", 'allow_from = "10.9.0.0/24"', "HERD6091"),
                 ("db.ports.sql.endpoints[0]", 'address = "127.0.0.1"', "HERD6091"),
                 ('"db:5432"', 'allow_from = "cluster"', "HERD4153"),
+                ('"sql://localhost:5432"', 'allow_from = "cluster"', "HERD4155"),
                 ('"ops3:5432"', 'allow_from = "cluster"', "HERD4153")):
             with self.subTest(value, port=port):
                 self.declare(f"env {{ DB = {value} }}", port=port)
@@ -242,6 +243,21 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
             for value in "db.ports.sql.endpoint", "db.ports.sql.endpoints[0]", r'"\(db.hosts[0].address):5432"':
                 with self.subTest(workload.name, value=value):
                     self.assertEqual(self.plain_traffic(workload, value), "error")
+
+    def test_encryption_does_not_cover_pods(self):
+        for workload in WORKLOADS:
+            self.declare("env { DB = db.ports.sql.endpoint }", [workload])
+            self.replace(r'"10.0.0.\(host.number)"', r'"198.41.0.\(host.number)"')
+            self.replace("cluster demo {", "cluster demo { encryption = true,")
+            report = self.herdc("check").err
+            self.assertEqual("HERD4209" in report, workload.engine == "kubernetes", workload.name)
+            self.assertNotIn("set `encryption = true`", report)
+
+    def test_a_sidecar_may_listen_on_localhost(self):
+        pods = [workload for workload in WORKLOADS if workload.engine == "kubernetes"]
+        self.declare('env { DB = "sql://localhost:5432" }, '
+                     'kubernetes { pod { spec { containers = [{ name = "tunnel", image = code }] } } }', pods)
+        self.assertNotIn("HERD4155", self.run_command("check").err)
 
     def test_plain_traffic_of_a_task_needs_an_address(self):
         [app] = [workload for workload in WORKLOADS if workload.name == "nomad-app"]
@@ -371,6 +387,11 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
     def test_status_names_the_apps_that_it_cannot_see(self):
         self.source(more=f"app shop {{ {SMALL} }}\n")
         self.assertIn("the apps on marathon are not shown", self.run_command("status", code=1).err)
+
+    def test_deploy_names_the_scheduler_that_has_no_host(self):
+        self.source(more=f"app shop {{ {SMALL} }}\n")
+        refusal = self.deploy("--only", "shop", code=1)
+        self.assertIn("cannot deploy shop, because marathon has no hosts", refusal.out + refusal.err)
 
     def test_logs(self):
         self.declare(image="std.debian.base")

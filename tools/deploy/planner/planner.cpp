@@ -39,6 +39,14 @@ bool is_selected(const Scope& scope, const Names& hosts) {
   return std::ranges::any_of(hosts, [&](const auto& host) { return scope.hosts.contains(host); });
 }
 
+/// Returns the launcher of the app or job `name` if no host can run it, or else null.
+const Deployment::Launcher* find_launcher_without_hosts(const Deployment& cluster, const std::string& name) {
+  const auto found = std::ranges::find_if(cluster.launchers, [&](const auto& launcher) {
+    return launcher.hosts.empty() && launcher.workloads.contains(name);
+  });
+  return found == cluster.launchers.end() ? nullptr : &*found;
+}
+
 /// Refuses each name of --only that is unpinned, unknown or outside --limit.
 void guard_names(Draft& draft) {
   const auto& cluster = draft.scope.cluster;
@@ -50,6 +58,10 @@ void guard_names(Draft& draft) {
     } else if (!declared.contains(name) && hosts_with<RemoveService>(draft, name).empty()) {
       draft.plan.refusals.push_back(name +
                                     " is not a service, job, proxy, agent pool or app of this cluster");
+    } else if (const auto* launcher = find_launcher_without_hosts(cluster, name)) {
+      draft.plan.refusals.push_back(
+          fmt::format("cannot deploy {}, because {} has no hosts; use --launch-host and --launch-option",
+                      name, launcher->name));
     } else if (declared.contains(name) && !is_selected(draft.scope, declared.at(name)) &&
                hosts_with<RemoveService>(draft, name).empty()) {
       draft.plan.refusals.push_back(
