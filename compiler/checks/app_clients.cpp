@@ -137,9 +137,7 @@ void check_app_clients(const Model& model, DiagnosticSink& sink) {
   if (uses.empty()) return;
   for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job}) {
     for (const auto client : model::valid_of_kind(model, kind)) {
-      const auto job = model::as<model::JobView>(model[client]);
-      const auto image = job ? job.image() : Workload(model[client]).image();
-      auto readers = model::image_lineage(model, image.value_or({}));
+      auto readers = model::image_lineage(model, model[client]);
       readers.push_back(client);
       for (const auto reader : readers) {
         for (auto [use, end] = uses.equal_range(reader); use != end; ++use) {

@@ -118,11 +118,7 @@ class UnknownClientCheck {
     if (!unknown) return;
     const auto& declaration = model_[client];
     std::vector<DeclId> readers;
-    if (declaration.kind != BlockType::proxy) {
-      const auto job = model::as<model::JobView>(declaration);
-      readers =
-          model::image_lineage(model_, (job ? job.image() : Workload(declaration).image()).value_or({}));
-    }
+    if (declaration.kind != BlockType::proxy) readers = model::image_lineage(model_, declaration);
     readers.push_back(client);
     std::vector<const model::AddressUse*> uses;
     for (const auto reader : readers) {

@@ -162,7 +162,8 @@ static DeclId id_of_reference(View reference) {
 }
 
 std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload) {
-  return image_lineage(model, id_of_reference(Workload(workload).image()));
+  const auto job = as<JobView>(workload);
+  return image_lineage(model, id_of_reference(job ? job.image() : Workload(workload).image()));
 }
 
 std::vector<DeclId> image_lineage(const Model& model, DeclId image) {

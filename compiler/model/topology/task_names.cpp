@@ -33,11 +33,6 @@ HostsByName nameable_hosts(const model::Model& model) {
   return hosts;
 }
 
-model::Typed<model::DeclId> image_of_tasks(const model::Declaration& workload) {
-  const auto job = model::as<model::JobView>(workload);
-  return job ? job.image() : model::AppView(workload).image();
-}
-
 model::Typed<std::string> network_of_tasks(const model::Declaration& workload) {
   const auto job = model::as<model::JobView>(workload);
   return job ? job.network() : model::AppView(workload).network();
@@ -67,7 +62,7 @@ ServiceReads service_reads_of(const model::Model& model, const model::Declaratio
   };
   ServiceReads reads;
   add(model.id_of(workload), reads.own);
-  for (const auto image : model::image_lineage(model, image_of_tasks(workload).value_or({}))) {
+  for (const auto image : model::image_lineage(model, workload)) {
     add(image, reads.of_images);
   }
   return reads;

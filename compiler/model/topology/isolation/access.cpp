@@ -410,9 +410,7 @@ class MatrixBuilder {
     if (result_.guarded.empty()) return;
     begin_client(id);
     grant_settings(task_settings_of(model_, model_[id]));
-    const auto job = model::as<model::JobView>(model_[id]);
-    const auto image = job ? job.image() : model::Workload(model_[id]).image();
-    add_references(id, model::image_lineage(model_, image.value_or({})));
+    add_references(id, model::image_lineage(model_, model_[id]));
 
     // The Mesos containerizer runs the executor on the task's network, from which it registers with the
     // agent.
