@@ -52,7 +52,7 @@ TEST_CASE("concurrent work runs at the same time, with a stack like that of its 
   CHECK(other_stack > 8u << 20);
 }
 
-TEST_CASE("concurrent work runs in turn on a thread whose stack is unknown") {
+TEST_CASE("concurrent work runs sequentially on a thread whose stack is unknown") {
   std::vector<int> order;
   run_concurrently([&] { order.push_back(1); }, [&] { order.push_back(2); });
   CHECK(order == std::vector{1, 2});

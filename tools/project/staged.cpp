@@ -196,6 +196,7 @@ class BaselineFiles : public FileSystem {
     }
     return target;
   }
+  /// Must not use the summaries of the index, which the thread of the staged project changes.
   Result<std::string> summary(const std::string&, std::string_view, const Summarize&) const override {
     return std::string();
   }
@@ -269,13 +270,13 @@ class Baseline {
   void precompile(const CompileSettings& settings) {
     if (!project_) return;
     precompiled_ = precompile_baseline(*project_, without_date(settings));
-    precompile_failure_ = files_->take_failure();
+    // An unreadable file may belong to an environment that is not compared, which `compile` will show.
+    if (files_->take_failure()) precompiled_.clear();
   }
 
   /// Compiles the baseline of `now`. The result may have errors.
   Result<std::unique_ptr<CompiledProject>> compile(const CompileSettings& settings,
                                                    const CompiledProject& now, Notes& notes) {
-    if (precompile_failure_) return cannot_compare(precompile_failure_->message);
     files_->take_failure();  // the checks do not depend on what was read after the last compilation
     auto run = compile_baseline(*project_, revision_, without_date(settings), now, notes,
                                 std::move(precompiled_[settings.choices.environment]));
@@ -301,7 +302,6 @@ class Baseline {
   std::optional<Project> project_;
   const BaselineFiles* files_ = nullptr;  ///< those of `project_`
   Precompiled precompiled_;
-  std::optional<Failure> precompile_failure_;
 };
 
 /// Sets the digest of each context to that of its recorded build. Returns false if there is no such build.
@@ -422,10 +422,11 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
                           settings.compile.selection.builds_after_merge);
     }
   };
-  run_concurrently(check_staged, [&] {
+  const auto prepare_baseline = [&] {
     opened = baseline.open(project, index, settings.baseline, notes, environment);
     baseline.precompile(settings.compile);
-  });
+  };
+  run_concurrently(check_staged, prepare_baseline);
   if (!opened) return opened.failure();
 
   ProjectCheck earlier;

@@ -1,6 +1,7 @@
 #include "compiler/support/base/parallel.h"
 
 #include <pthread.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -166,8 +167,12 @@ std::size_t stack_left() {
 }
 
 void run_concurrently(const std::function<void()>& first, const std::function<void()>& second) {
+  // Under `ulimit -v`, a second stack may fit, and then leave no room for the heap.
+  rlimit address_space{};
+  const bool is_unlimited =
+      getrlimit(RLIMIT_AS, &address_space) == 0 && address_space.rlim_cur == RLIM_INFINITY;
   constexpr std::size_t unit = 1u << 20;  // some systems accept only whole pages
-  Thread other(stack_left() / unit * unit, second);
+  Thread other(is_unlimited ? stack_left() / unit * unit : 0, second);  // no thread starts without a stack
   first();
   if (!other.join()) second();
 }

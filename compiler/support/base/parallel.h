@@ -18,7 +18,7 @@ void parallel_for(std::size_t count, const std::function<void(std::size_t)>& bod
 void parallel_for_batches(std::size_t count, const std::function<void(std::size_t, std::size_t)>& body);
 
 /// Runs `first` on this thread and `second` on a new one with as much stack, and waits for both. They must
-/// not share mutable state. Without such a thread, they run in turn.
+/// not share mutable state. Without such a thread, or if the address space is limited, they run sequentially.
 void run_concurrently(const std::function<void()>& first, const std::function<void()>& second);
 
 /// Runs `work` on a new thread with a stack of `stack_bytes`, and waits for it.

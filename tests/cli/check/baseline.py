@@ -92,6 +92,17 @@ class Baseline(Case):
         file.write_text("no object")
         self.assert_check("HEAD", 2, "cannot read cluster.herd from git")
 
+    def test_a_removed_environment_need_not_be_readable(self):
+        kept = DATABASE + "environment prod {}\n"
+        self.write("old.yml", "1")
+        self.cluster(more=kept + 'environment old { change db { env { LEVEL = yaml("old.yml") } } }\n')
+        self.commit()
+        self.object_file("HEAD:old.yml").unlink()
+        (self.directory / "old.yml").unlink()
+        self.cluster(more=kept.replace("/srv/data", "/srv/new"))
+        self.stage_build()
+        self.assert_check("HEAD", 1, "HERD7036")
+
     def test_a_missing_commit_is_no_first_commit(self):
         self.stage_move()
         self.object_file("HEAD").unlink()

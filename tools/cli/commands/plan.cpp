@@ -183,12 +183,13 @@ class PlanCommand {
 
   /// Fails if the baseline or a build context cannot be read.
   Status compile_both() {
-    auto own = success(), old = success();
-    run_concurrently([&] { own = compile_project(); }, [&] { old = precompile_baseline(); });
-    return old ? own : old;
+    auto project = success(), baseline = success();
+    run_concurrently([&] { project = prepare_project(); }, [&] { baseline = prepare_baseline(); });
+    if (!baseline) return baseline;
+    return project;
   }
 
-  Status compile_project() {
+  Status prepare_project() {
     *now_ = tools::compile_environments(project_, settings_, tools::compile_project(project_, settings_));
     if (has_errors(*now_)) return success();
     for (const auto& run : now_->runs) {
@@ -197,7 +198,7 @@ class PlanCommand {
     return success();
   }
 
-  Status precompile_baseline() {
+  Status prepare_baseline() {
     auto opened = open_baseline(project_, options_, notes_, environment_);
     if (!opened) return opened.failure();
     baseline_ = std::move(*opened);
@@ -262,7 +263,7 @@ class PlanCommand {
     return plan;
   }
 
-  /// Reads no file.
+  /// Runs beside `compare_all_trust`, so it must leave the file systems and `notes_` to that.
   std::vector<diff::ClusterPreview> compare_resources() {
     auto accounted = options_.changeable_volumes;
     accounted.insert(accounted.end(), options_.moved_volumes.begin(), options_.moved_volumes.end());
