@@ -32,7 +32,9 @@ std::vector<HostId> declared_client_hosts(const Model& model, const Declaration&
   const auto app = model::as<AppView>(client);
   if (app) {
     const auto agents = model::derived(model, mesos_agents_by_app);
-    if (const auto own = agents->find(model.id_of(client)); own != agents->end()) hosts = own->second;
+    if (const auto own = agents->find(model.id_of(client)); own != agents->end()) {
+      std::ranges::copy(own->second, std::back_inserter(hosts));
+    }
   }
   for (const auto pool : all<model::SlavesView>(model)) {
     const bool is_of_scheduler = pool.masters() && contains(model::schedulers_of(client), *pool.masters());

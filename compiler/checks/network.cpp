@@ -195,10 +195,10 @@ bool is_configured_port(const Model& model, ServiceView service, std::int64_t po
   return false;
 }
 
-/// Returns the port of `service` whose `listen` or `host_port`, as selected by `field`, is `number`.
-PortView find_port(Workload service, model::Typed<std::int64_t> (PortView::*field)() const,
+/// Returns the port of `workload` whose `listen` or `host_port`, as selected by `field`, is `number`.
+PortView find_port(Workload workload, model::Typed<std::int64_t> (PortView::*field)() const,
                    std::int64_t number) {
-  for (const auto& [name, port] : service.ports()) {
+  for (const auto& [name, port] : workload.ports()) {
     if ((port.*field)() == number) return port;
   }
   return {};
@@ -211,21 +211,32 @@ class LocalhostCheck {
 
   void run() {
     for (const auto processes = all_processes(model_); const auto& [workload, strings] : *processes) {
-      if (is_alone_on_localhost(workload, model::as<AppView>(*workload))) check_settings(workload, strings);
-      if (!workload.is_app() && workload.network() == "bridge") check_health(ServiceView(*workload));
+      if (workload.is_app()) {
+        if (has_own_network(workload) && !may_have_sidecar(*workload)) check_settings(workload, strings);
+      } else if (workload.network() == "bridge") {
+        check_settings(workload, strings);
+        check_health(ServiceView(*workload));
+      }
     }
     for (const auto job : all<model::JobView>(model_)) {
       const auto service = model::as_service(*job);
       const Workload workload(service);
-      if (is_alone_on_localhost(workload, job)) check_settings(workload, process_strings(workload));
+      if (has_own_network(workload) && !may_have_sidecar(*job)) {
+        check_settings(workload, process_strings(workload));
+      }
     }
   }
 
  private:
-  /// The raw settings of a scheduler can add a sidecar, which shares the network of the `task`.
-  static bool is_alone_on_localhost(Workload workload, auto task) {
-    return workload.image() && workload.network().value_or("bridge") == "bridge" && !task.nomad() &&
-           !task.kubernetes();
+  static bool has_own_network(Workload workload) {
+    return workload.image() && workload.network() != "none" && !host_network(*workload, workload.network());
+  }
+
+  /// The raw settings of these schedulers can add a container that shares the task's `localhost`.
+  static bool may_have_sidecar(const Declaration& declaration) {
+    const auto app = model::as<AppView>(declaration);
+    const auto job = model::as<model::JobView>(declaration);
+    return app.nomad() || app.kubernetes() || job.nomad() || job.kubernetes();
   }
 
   void check_settings(Workload workload, const std::vector<ProcessString>& strings) {
@@ -268,18 +279,18 @@ class LocalhostCheck {
   }
 
   /// Reports a port that exists only outside the container. Returns whether any service declares the port.
-  bool check_declared_port(Workload service, std::int64_t number, Span span) {
+  bool check_declared_port(Workload workload, std::int64_t number, Span span) {
     constexpr const char* published = "that port is published on the host, not inside the container";
-    if (find_port(service, &PortView::listen, number)) return true;
-    if (const auto own = find_port(service, &PortView::host_port, number)) {
-      if (own.listen()) report_own_port(service, number, span, own, published);
+    if (find_port(workload, &PortView::listen, number)) return true;
+    if (const auto own = find_port(workload, &PortView::host_port, number)) {
+      if (own.listen()) report_own_port(workload, number, span, own, published);
       return true;
     }
     for (const auto owner : services_) {
       for (const auto field : {&PortView::host_port, &PortView::listen}) {
         if (const auto port = find_port(owner, field, number)) {
-          sink_.report(catalog::wrong_localhost_port, span, service->path, number)
-              .about(service->span)
+          sink_.report(catalog::wrong_localhost_port, span, workload->path, number)
+              .about(workload->span)
               .with_note(port.span(), published)
               .with_hint(fmt::format("use `{0}.ports.{1}.{2}` to reach `{0}`", owner->path, port->key,
                                      published_number(port) ? "endpoints" : "endpoint"));
@@ -305,10 +316,10 @@ class LocalhostCheck {
     }
   }
 
-  void report_own_port(Workload service, std::int64_t number, Span span, PortView port, const char* note) {
+  void report_own_port(Workload workload, std::int64_t number, Span span, PortView port, const char* note) {
     const auto listen = std::to_string(*port.listen());
-    sink_.report(catalog::wrong_localhost_port, span, service->path, number)
-        .about(service->span)
+    sink_.report(catalog::wrong_localhost_port, span, workload->path, number)
+        .about(workload->span)
         .with_note(port.span(), note)
         .with_hint(diagnostics::replacing("inside the container, use port " + listen, std::to_string(number),
                                           listen));

@@ -8,6 +8,7 @@
 #include "compiler/model/environment.h"
 #include "compiler/model/tables.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
 
 namespace herdc::checks {
 namespace {
@@ -68,6 +69,26 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
 
 std::shared_ptr<const std::vector<Process>> all_processes(const Model& model) {
   return model::derived(model, collect_processes);
+}
+
+model::View host_network(const Declaration& owner, model::Typed<std::string> network) {
+  const auto raw_networks = AnyView(model::raw_field(owner, {"networks"})).as_list();
+  if (raw_networks && raw_networks.empty()) return raw_networks;  // Marathon's default is the host's network
+
+  // Docker receives the name of a network in the same option as its modes, such as `container:NAME`.
+  std::vector modes{network, AnyView(model::raw_field(owner, {"container", "docker", "network"})).as_string(),
+                    AnyView(model::raw_field(owner, {"ip_address", "network_name"})).as_string()};
+  for (const auto entry : raw_networks) {
+    modes.push_back(entry.as_map()["mode"].as_string());
+    modes.push_back(entry.as_map()["name"].as_string());
+  }
+  // The keepalived of a proxy needs host networking and opens no port. It gets the mode as a default.
+  static const Regex isolated("[[:alnum:]][[:alnum:]_./-]*");
+  const auto is_host = [](auto mode) {
+    return mode.is_set() && (to_lower(*mode) == "host" || !isolated.matches(*mode));
+  };
+  const auto found = std::ranges::find_if(modes, is_host);
+  return found == modes.end() ? model::View() : *found;
 }
 
 std::string settings_text(const Model& model, Workload workload) {

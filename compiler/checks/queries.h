@@ -50,6 +50,9 @@ std::shared_ptr<const std::vector<Process>> all_processes(const Model& model);
 /// configuration files and the Dockerfiles of its images. Each starts on a new line.
 std::string settings_text(const Model& model, Workload workload);
 
+/// Returns the value that puts the container of a workload or a job into the host's network, if there is one.
+model::View host_network(const Declaration& owner, model::Typed<std::string> network);
+
 /// Returns the environment variable `name` of `workload`. See `model::env_value`.
 AnyView env_var(Workload workload, std::string_view name);
 

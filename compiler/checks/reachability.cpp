@@ -416,7 +416,11 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       auto& finding = sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
                           .as_harm(remote == Remote::yes && !may_use_tls(model, target))
                           .about(target->span);
-      if (can_use_tunnel) finding.with_hint("set `encryption = true` in the `cluster` block");
+      if (can_use_tunnel) {
+        finding.with_hint("set `encryption = true` in the `cluster` block");
+      } else {
+        finding.with_note({}, "`encryption` does not cover the nodes of its scheduler");
+      }
       finding
           .with_hint(
               fmt::format("{}set `address` to that of a private network, and `public_address` to this one",

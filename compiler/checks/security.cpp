@@ -72,27 +72,6 @@ void check_dockerfile_env(ImageView image, const model::InputFile& file, Diagnos
 
 // Access to the host
 
-/// Returns the value that puts the container of a workload or a job into the host's network, if there is one.
-model::View host_network(const Declaration& owner, model::Typed<std::string> network) {
-  const auto raw_networks = AnyView(model::raw_field(owner, {"networks"})).as_list();
-  if (raw_networks && raw_networks.empty()) return raw_networks;  // Marathon's default is the host's network
-
-  // Docker receives the name of a network in the same option as its modes, such as `container:NAME`.
-  std::vector modes{network, AnyView(model::raw_field(owner, {"container", "docker", "network"})).as_string(),
-                    AnyView(model::raw_field(owner, {"ip_address", "network_name"})).as_string()};
-  for (const auto entry : raw_networks) {
-    modes.push_back(entry.as_map()["mode"].as_string());
-    modes.push_back(entry.as_map()["name"].as_string());
-  }
-  // The keepalived of a proxy needs host networking and opens no port. It gets the mode as a default.
-  static const Regex isolated("[[:alnum:]][[:alnum:]_./-]*");
-  const auto is_host = [](auto mode) {
-    return mode.is_set() && (to_lower(*mode) == "host" || !isolated.matches(*mode));
-  };
-  const auto found = std::ranges::find_if(modes, is_host);
-  return found == modes.end() ? model::View() : *found;
-}
-
 /// The servers of `vip`, `dns`, `dhcp` and `pxe` get the host's network and their capabilities as defaults.
 /// Only the images of the standard library may have those without a suppression.
 void check_server_images(const Model& model, DiagnosticSink& sink) {

@@ -39,6 +39,7 @@ WORKLOADS = [
 ]
 SCHEDULED = [workload for workload in WORKLOADS if workload.engine]
 # The launcher of Kubernetes runs on this machine, so the fake hosts cannot answer for it.
+# integration/deploy_kubernetes tests its status and its rollback.
 THROUGH_HOSTS = [workload for workload in WORKLOADS if workload.engine != "kubernetes"]
 
 SMALL = 'image = std.debian.base, cpus = 0.1, memory = 64MiB, args = ["serve"]'
@@ -259,6 +260,11 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
                      'kubernetes { pod { spec { containers = [{ name = "tunnel", image = code }] } } }', pods)
         self.assertNotIn("HERD4155", self.run_command("check").err)
 
+    def test_raw_settings_may_put_an_app_on_the_network_of_its_host(self):
+        app = [workload for workload in WORKLOADS if workload.engine == "marathon"]
+        self.declare('env { DB = "sql://localhost:5432" }, marathon { networks = [{ mode = "host" }] }', app)
+        self.assertEqual(self.reported("HERD4155"), set())
+
     def test_plain_traffic_of_a_task_needs_an_address(self):
         [app] = [workload for workload in WORKLOADS if workload.name == "nomad-app"]
         for value in "db.ports.sql.listen", r'"a report about \(db.name)"':
@@ -349,6 +355,12 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
         for path in filter(lambda path: path.is_file(), (self.directory / "generated").rglob("*")):
             self.assertNotIn(b"second-value", path.read_bytes(), path)
 
+    def test_generated_secret(self):
+        self.declare(image="std.debian.base", more=SECRET)
+        self.replace("app nomad-app {", "app nomad-app { env { PASSWORD = password },")
+        self.run_command("secret", "generate")
+        self.assertTrue(self.run_command("secret", "get", "password").out)
+
     def test_new_configuration_file(self):
         self.declare('config { mounts { "/etc/main" = "conf" } }', having("config"))
         self.assertEqual(self.planned(lambda: self.write("conf/main.conf", "two")),
@@ -383,6 +395,13 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
         self.rollback("--wait=1", code=1)  # the fake launchers keep reporting the difference
         self.assertEqual([(self.state / f"hosts/10.0.0.{number}/release").read_text() for number in (1, 2)], releases)
         self.assertEqual(len(self.calls("launch")), 3)
+
+    def test_status_fails_if_kubernetes_does_not_answer(self):
+        self.declare(workloads=[workload for workload in WORKLOADS if workload not in THROUGH_HOSTS], more="",
+                     image="std.debian.base")
+        self.write(f"{self.state}/bin/kubectl", '#!/bin/sh\necho "no answer" >&2\nexit 1\n').chmod(0o755)
+        result = self.run_command("status", code=1)
+        self.assertIn("cannot list the objects of kubernetes", result.out + result.err)
 
     def test_status_names_the_apps_that_it_cannot_see(self):
         self.source(more=f"app shop {{ {SMALL} }}\n")

@@ -79,6 +79,18 @@ export TOKEN=second
 herdc 0 deploy --yes --only web
 wait_for 120 "the new secret" logs_token second
 
+log "status shows a change of the source, and a rollback undoes its deployment"
+memory() { on_node kubectl get deployment web --namespace blue --output jsonpath='{..limits.memory}'; }
+sed -i 's/32MiB/48MiB/' cluster.herd
+herdc 1 status
+shows '^blue +blue/web .*memory'
+herdc 0 deploy --yes
+[[ $(memory) == 48Mi ]] || fail "the deployment has left the memory at $(memory)"
+herdc 0 rollback --yes
+[[ $(memory) == 32Mi ]] || fail "the rollback has left the memory at $(memory): $(<"$WORK/out")"
+sed -i 's/48MiB/32MiB/' cluster.herd
+herdc 0 status
+
 log "only a complete deployment stops an app that has moved"
 sed -i 's/= blue$/= green/' cluster.herd
 herdc 0 deploy --yes --limit blue
