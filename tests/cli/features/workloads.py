@@ -396,6 +396,15 @@ proxy edge {{ on = ops, service_ports {{ allow_from = ["cluster", "10.0.0.0/16",
         self.assertEqual([(self.state / f"hosts/10.0.0.{number}/release").read_text() for number in (1, 2)], releases)
         self.assertEqual(len(self.calls("launch")), 3)
 
+    def test_status_shows_the_last_success_of_a_scheduled_job(self):
+        self.declare(workloads=THROUGH_HOSTS, more="", image="std.debian.base")
+        jobs = names(workload for workload in THROUGH_HOSTS if workload.engine and workload.kind == "job")
+        time = "2027-01-05T03:00:00Z"
+        for health, expected in ("succeeded", time), ("failed", "-"):
+            self.report_workloads(health=health, last_run=time)
+            rows = [line.split() for line in self.herdc("status", **self.variables).out.splitlines()]
+            self.assertEqual({row[1]: row[3] for row in rows if row[2:3] == [time]}, dict.fromkeys(jobs, expected))
+
     def test_status_fails_if_kubernetes_does_not_answer(self):
         self.declare(workloads=[workload for workload in WORKLOADS if workload not in THROUGH_HOSTS], more="",
                      image="std.debian.base")

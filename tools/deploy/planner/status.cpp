@@ -57,6 +57,7 @@ void add_details(const WorkloadReport& line, StatusRow& row) {
   row.drift.insert(row.drift.end(), line.drift.begin(), line.drift.end());
   row.last_run = line.last_run;
   row.next_run = line.next_run;
+  if (line.health == "succeeded") row.last_success = line.last_run;  // a launcher reports only the last run
 }
 
 void add_details(const OsReport& line, StatusRow& row) {
