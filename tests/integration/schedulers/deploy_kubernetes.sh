@@ -83,7 +83,7 @@ log "status shows a change of the source, and a rollback undoes its deployment"
 memory() { on_node kubectl get deployment web --namespace blue --output jsonpath='{..limits.memory}'; }
 sed -i 's/32MiB/48MiB/' cluster.herd
 herdc 1 status
-shows '^blue +blue/web .*memory'
+shows 'limits.memory: "32Mi" -> "48Mi"'
 herdc 0 deploy --yes
 [[ $(memory) == 48Mi ]] || fail "the deployment has left the memory at $(memory)"
 herdc 0 rollback --yes
