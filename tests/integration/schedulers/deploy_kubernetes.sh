@@ -81,12 +81,15 @@ wait_for 120 "the new secret" logs_token second
 
 log "status shows a change of the source, and a rollback undoes its deployment"
 memory() { on_node kubectl get deployment web --namespace blue --output jsonpath='{..limits.memory}'; }
+git init --quiet && git add --all && git -c user.name=test -c user.email=test@example.com commit --quiet --message=Start
 sed -i 's/32MiB/48MiB/' cluster.herd
 herdc 1 status
 shows 'limits.memory: "32Mi" -> "48Mi"'
 herdc 0 deploy --yes
 [[ $(memory) == 48Mi ]] || fail "the deployment has left the memory at $(memory)"
-herdc 0 rollback --yes
+herdc 2 rollback --yes
+shows 'only .machines. keep a history'
+herdc 0 rollback --yes --to HEAD
 [[ $(memory) == 32Mi ]] || fail "the rollback has left the memory at $(memory): $(<"$WORK/out")"
 sed -i 's/48MiB/32MiB/' cluster.herd
 herdc 0 status

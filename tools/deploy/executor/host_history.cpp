@@ -49,6 +49,11 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
 
 Result<History> read_history(const Hosts& hosts, const EventSink& emit) {
   const auto keepers = record_keepers(hosts);
+  if (keepers.empty()) {
+    return Failure{
+        "only `machines` keep a history, and none is selected; use `git log` and `herdc rollback --to "
+        "COMMIT`"};
+  }
   std::vector<std::string> logs;
   for (const auto& [host, answer] : on_each(hosts, keepers, &HostClient::read_history)) {
     if (answer.ok()) {
@@ -57,7 +62,7 @@ Result<History> read_history(const Hosts& hosts, const EventSink& emit) {
       emit(warning_about(host, "cannot read the history of " + host, answer));
     }
   }
-  if (logs.empty() && !keepers.empty()) return Failure{"the history cannot be read from any host"};
+  if (logs.empty()) return Failure{"the history cannot be read from any host"};
   return merge_logs(logs);
 }
 
