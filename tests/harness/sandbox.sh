@@ -15,8 +15,8 @@ source "$harness/commands.sh"
 # shellcheck source=tests/harness/assertions.sh
 source "$harness/assertions.sh"
 
-# Use the standard PATH. $docker names Debian's client explicitly, because /usr/local may have another one.
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+# Prefer Debian's programs. /usr/local may have a Docker client that cannot give Debian's engine a MAC address.
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin
 export LC_ALL=C.UTF-8
 unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG HERD_HOST
 docker=/usr/bin/docker
