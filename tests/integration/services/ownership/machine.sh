@@ -161,7 +161,7 @@ HERD_BOOT=yes expect 0 "$(sed -n 's/^ExecStart=//p' "$units/multi-user.target.wa
 logged "db: keep"
 deploy db dump
 call 0 identify db
-reported '.record == "one"'
+reported ".record == \"$(sha256sum <<<one | cut -c -64)\""
 assert_undisturbed
 
 log "take-over: a renamed host, manually"
