@@ -247,8 +247,9 @@ std::size_t count_new_files(const Changes& changes) {
   return changes.added.size() + changes.changed.size() + changes.modes.size();
 }
 
+constexpr std::size_t max_small_update = 32;  // each file costs a flush of the disk
+
 Update update_for(const WriteJob& work) {
-  constexpr std::size_t max_small_update = 32;  // each file costs a flush of the disk
   const auto& changes = work.comparison.changes;
   const auto count = count_new_files(changes) + changes.removed.size();
   // The name of a new tree, and perhaps of the directories above it, must become durable too.
@@ -303,15 +304,36 @@ struct StagedFile {
   const NewFile* file;
 };
 
-/// Creates `files` in `directory`. After a failure, some of them may be missing or incomplete.
-Status create_files(const Directory& directory, const std::vector<StagedFile>& files) {
-  std::vector<Status> results(files.size(), success());
-  parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
-    for (auto i = begin; i < end; ++i) {
-      results[i] = directory.create_file(files[i].name, files[i].file->bytes, files[i].file->mode());
-      if (!results[i]) return;
-    }
-  });
+/// The files to create in one directory of the stage.
+struct StagedDirectory {
+  std::string path;  ///< relative to the stage
+  std::string display_path;
+  std::vector<StagedFile> files;
+};
+
+Status create_files(const Directory& stage, const StagedDirectory& staged) {
+  auto made = stage.make_below(staged.path);
+  if (!made) return made.failure();
+  const auto directory = std::move(*made).with_display_path(staged.display_path);
+  for (const auto& [name, file] : staged.files) {
+    if (const auto status = directory.create_file(name, file->bytes, file->mode()); !status) return status;
+  }
+  return success();
+}
+
+/// Creates the files of all `directories`. After a failure, some of them may be missing or incomplete.
+///
+/// A directory has only one thread, because the kernel locks it for each new file, and a second one would
+/// spin.
+Status create_all(const Directory& stage, const std::vector<StagedDirectory>& directories,
+                  bool uses_threads) {
+  std::vector<Status> results(directories.size(), success());
+  const auto create = [&](std::size_t i) { results[i] = create_files(stage, directories[i]); };
+  if (uses_threads) {
+    parallel_for(directories.size(), create);
+  } else {
+    for (std::size_t i = 0; i < directories.size(); ++i) create(i);
+  }
   const auto failed = std::ranges::find_if_not(results, &Status::ok);
   return failed == results.end() ? success() : *failed;
 }
@@ -331,11 +353,14 @@ class JournalBuilder {
       }
     }
     for (auto& [directory, files] : by_directory) {
-      const auto created = outermost_new_directory(directory);
-      const auto status =
-          created.empty() ? stage_files(directory, files) : stage_directory(created, directory, files);
-      if (!status) return status.failure();
+      if (const auto created = outermost_new_directory(directory); !created.empty()) {
+        add_directory(created, directory, std::move(files));
+      } else if (const auto status = add_files(directory, files); !status) {
+        return status.failure();
+      }
     }
+    const auto status = create_all(stage_, directories_, count_new_files(changes) > max_small_update);
+    if (!status) return status.failure();
     journal_.removals = work_.comparison.removed_digests;
     return std::move(journal_);
   }
@@ -360,35 +385,36 @@ class JournalBuilder {
     return "";
   }
 
-  /// Stages the files of `directory`, which is the new directory `created` or is below it.
-  Status stage_directory(const std::string& created, const std::string& directory,
-                         const std::vector<StagedFile>& files) {
+  /// Adds the files of `directory`, which is the new directory `created` or is below it.
+  void add_directory(const std::string& created, const std::string& directory,
+                     std::vector<StagedFile> files) {
     auto& staged = journal_.directories[created];
     if (staged.empty()) staged = next_name();
     const auto path = staged + directory.substr(created.size());
-    auto below = stage_.make_below(path);
-    if (!below) return below.failure();
     for (const auto& file : files) staged_paths_.push_back(join_path(path, file.name));
-    return create_files(std::move(*below).with_display_path(tree_.display_path(directory)), files);
+    directories_.push_back({path, tree_.display_path(directory), std::move(files)});
   }
 
-  /// Stages files of an existing directory, each under a number.
-  Status stage_files(const std::string& directory, std::vector<StagedFile> files) {
-    for (auto& [name, file] : files) {
+  /// Adds files of an existing directory, each under a number.
+  Status add_files(const std::string& directory, const std::vector<StagedFile>& files) {
+    for (const auto& [name, file] : files) {
       const auto path = join_path(directory, name);
       const auto was = digest_at(tree_, path);
       if (!was) return was.failure();
-      name = next_name();
-      staged_paths_.push_back(name);
-      journal_.writes[path] = {name, file->sha256, *was};
+      const auto number = next_name();
+      staged_paths_.push_back(number);
+      directories_.front().files.push_back({number, file});
+      journal_.writes[path] = {number, file->sha256, *was};
     }
-    return create_files(stage_, files);
+    return success();
   }
 
   const WriteJob& work_;
   const Directory& tree_;
   const Directory& stage_;
   Journal journal_;
+  std::vector<StagedDirectory> directories_{
+      {"", stage_.display_path(), {}}};  ///< the first is the stage itself
   std::vector<std::string> staged_paths_;
   int count_ = 0;
 };

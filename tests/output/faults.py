@@ -175,7 +175,8 @@ def large_tree(checks, program, output, fault):
         return result, state(os.path.join(output, "factual"))
 
     new = build("two")[1]
-    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("write", 400), ("syncfs", 1), ("renameat", 3):
+    # strace counts the calls of each thread, and up to four share the work.
+    for call, k in ("mkdirat", 1), ("mkdirat", 20), ("write", 400), ("syncfs", 1), ("renameat", 3):
         what = f"large tree: {fault} at {call} {k}"
         run(program, output, "one", check=True)
         old = state(os.path.join(output, "factual"))

@@ -90,7 +90,10 @@ Result<Directory> Directory::make_below(const std::string& path) const {
   if (found || found.failure().error_number != ENOENT || path.empty()) return found;
   const auto parent = make_below(parent_path(path));
   if (!parent) return parent.failure();
-  if (const auto status = parent->create_directory(base_name(path), 0755); !status) return status.failure();
+  const auto status = parent->create_directory(base_name(path), 0755);
+  if (!status && status.failure().error_number != EEXIST) {
+    return status.failure();  // another thread may be faster
+  }
   return open_below(path);
 }
 
