@@ -27,6 +27,11 @@ print_engine_field() { timeout 20 docker version --format "{{.Server.$1}}" 2>&1 
 
 docker_version() { print_engine_field Version; }
 
+docker_client_version() { docker version --format '{{.Client.Version}}'; }
+
+# is_older VERSION MINIMUM
+is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }
+
 has_docker_client() { command -v docker >/dev/null; }
 
 # Exits unless the client is installed.

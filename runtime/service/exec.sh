@@ -32,6 +32,7 @@ execute_in_new_container() {
   local -a words=("--name=$name")
   load_desired_state
   require_valid_copies
+  require_identity_support
   for flag in "${plain_flags[@]}"; do
     case $flag in
       --publish=* | --network-alias=* | --mac-address=* | --restart=* | --entrypoint=* | --health-* | --log-*) ;;

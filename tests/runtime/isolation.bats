@@ -84,6 +84,23 @@ setup() { restore_host isolated; }
   refute_output 'network connect'
 }
 
+@test "a client that cannot pass the MAC address to the engine is refused, until the engine is as new" {
+  docker fake info ClientVersion 29.5.2
+  web
+  assert_status 0 # an unchanged container has its address
+  web --exec --rm -- true
+  assert_status 2
+  write_service web "$run_flags web:2" "$isolated"
+  web
+  assert_status 2
+  assert_output 'the Docker client 29.5.2 cannot pass to the engine 20.10.24'
+  assert_untouched
+
+  docker fake info ServerVersion 25.0.0
+  web
+  assert_status 0
+}
+
 @test "the status names each recorded connection, and does not fail" {
   table=$(grep -o 'herd-[0-9a-f]*-tcp' "$rules/shop.web.access.rules")
   write_file "$HERD_ROOT/proc/net/ipt_hashlimit/$table" '9 0.0.0.0:0->'{10.0.0.1:9100,10.0.0.3:22,172.18.0.9:80}' 1 1 1'

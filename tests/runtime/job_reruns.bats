@@ -29,6 +29,15 @@ setup_file() {
 
 setup() { restore_host succeeded; }
 
+@test "a run that the Docker client could not identify to the firewall keeps the previous container" {
+  write_job 'is_isolated=yes; networks=(default); prepare_network() { :; }' --network=herd-shop
+  docker fake info ClientVersion 29.5.2
+  job --run
+  assert_status 2
+  assert_output 'the Docker client 29.5.2 cannot pass'
+  refute_called 'docker rm *'
+}
+
 check_guard() { # FLAG OPTION ARGUMENTS
   restore_host succeeded
   write_job 'guarded_volumes=(rows)' "$1"

@@ -55,11 +55,21 @@ require_own_identity() {
 
 # Exits if the firewall could not identify a new container by those flags.
 require_identity_support() {
+  local engine client
+  [[ -n $is_isolated ]] || return 0
   require_own_identity
-  if [[ -n $is_isolated ]] && ((${#networks[@]} > 1)) && docker_setting ServerVersion && ((${REPLY%%.*} < 25)); then
+  require_engine_field Version
+  engine=$REPLY
+  is_older "$engine" 25 || return 0
+
+  ((${#networks[@]} <= 1)) ||
     die "$could_not_run" "to be identified by the firewall, a container on several networks needs Docker 25, but" \
-      "this host has $REPLY; nothing was changed"
-  fi
+      "this host has $engine; nothing was changed"
+  # A newer client sends the address in a field that this engine ignores. Since version 29, it does not even warn.
+  client=$(docker_client_version) || die_without_docker 'the client cannot tell its version'
+  is_older "$client" 25 ||
+    die "$could_not_run" "the firewall identifies this container by its MAC address, which the Docker client $client" \
+      "cannot pass to the engine $engine; install the same version of both. Nothing was changed"
 }
 
 # helper_flags ARRAY_NAME: appends the flags for a temporary container that does not get those of the service.
@@ -106,7 +116,7 @@ find_service_access() {
 # Loads the rules that a new container needs. Those of the previous one stay in effect until commit_access.
 prepare_access() {
   local name=$first_name.$service.access rules
-  require_identity_support
+  require_own_identity
   if [[ -z $is_isolated && " ${networks[*]}" =~ \ (default|own:|internal:) ]] && is_host_isolated; then
     exempt_service "$service" || return # a deployment that switched the isolation on is rolling this service back
   fi

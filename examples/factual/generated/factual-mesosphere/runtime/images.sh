@@ -188,14 +188,11 @@ declare -gA builder_versions=() # the results of builder_version
 buildkit_support=''             # `built-in`, `plugin` or `absent`, once has_buildkit has run
 builder_blockers=()             # why the builders that were checked cannot build the selected image
 
-# is_older VERSION MINIMUM
-is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }
-
 # Since version 23, the Docker client needs a plugin to use BuildKit. Some distributions do not install it.
 has_buildkit() {
   if [[ -z $buildkit_support ]]; then
     buildkit_support=absent
-    if is_older "$(docker version --format '{{.Client.Version}}')" 23; then
+    if is_older "$(docker_client_version)" 23; then
       buildkit_support=built-in
     elif docker buildx version &>/dev/null; then
       buildkit_support=plugin
