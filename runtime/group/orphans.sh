@@ -85,6 +85,7 @@ prune_container() {
     print_name_flags "$service_name"
   )
   if [[ -e $firewall_directory/$first_name.$service_name.access.rules && ${network[*]} == *--network=herd-* ]]; then
+    require_mac_addresses
     mac_address_of "$service_name" # otherwise the firewall keeps the gate from the other members
     network+=("--mac-address=$REPLY")
   fi

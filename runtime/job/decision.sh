@@ -69,6 +69,9 @@ decide_job() {
   fi
 }
 
+# Exits if the job needs a new container, now or for its next run, and this host cannot create it.
+require_possible_action() { [[ $job_action == keep ]] || require_identity_support; }
+
 # Tests whether --init-volume names one of the job's volumes.
 has_given_up_volume() {
   local storage

@@ -137,6 +137,7 @@ deploy_job() {
     await_earlier_run
   fi
   decide_job
+  require_possible_action
   log_action "$job_action"
   record_volumes rename
   if is_success_temporary && [[ $job_action == run ]]; then
@@ -223,6 +224,7 @@ run_job_now() {
   inspect_run
   if [[ $run_state != running ]]; then
     finish_run
+    require_identity_support
     update_job_inputs
   elif ((${#further_args[@]} > 0)); then
     die "$waiting" "job $service is already running"
@@ -243,6 +245,7 @@ plan_job() {
   require_usable_external_data
   log_missing_volumes
   decide_job
+  require_possible_action
   log_action "$job_action"
 }
 
@@ -267,9 +270,11 @@ describe_job_state() {
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
     require_data_in_place
     require_usable_external_data
-    require_identity_support
   fi
   decide_job
+  if [[ -n ${HERD_SECRETS-} ]]; then
+    require_possible_action
+  fi
   report_string health "$(print_job_health)"
   if [[ $run_state == running ]]; then
     report_flag running

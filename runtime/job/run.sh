@@ -31,7 +31,6 @@ lock_run() {
 # create_job_container [FLAG...]: replaces the container with one that has not been started.
 create_job_container() {
   local name
-  require_identity_support
   if exists "$service"; then
     name=${container[${id_of[$service]}.name]}
     if [[ $run_state == service ]]; then

@@ -10,6 +10,7 @@ create_container() {
   local name=$1 id
   local -a added
   shift
+  require_identity_support
   bookkeeping_labels added
   guard_flags added
   if [[ $name == "$service.surge" ]]; then

@@ -135,7 +135,9 @@ decide_for_current() {
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
   require_external_networks
-  require_identity_support
+  if [[ $action != restart && $action != reload ]]; then # those keep the container, and so its identity
+    require_identity_support
+  fi
   if exists "$service"; then
     require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
   else

@@ -86,10 +86,11 @@ setup() { restore_host isolated; }
 
 @test "a client that cannot pass the MAC address to the engine is refused, until the engine is as new" {
   docker fake info ClientVersion 29.5.2
+  docker stop web
   web
-  assert_status 0 # an unchanged container has its address
+  assert_status 0 # an existing container has its address
   web --exec --rm -- true
-  assert_status 2
+  assert_output 'cannot pass'
   write_service web "$run_flags web:2" "$isolated"
   web
   assert_status 2
@@ -99,6 +100,14 @@ setup() { restore_host isolated; }
   docker fake info ServerVersion 25.0.0
   web
   assert_status 0
+}
+
+@test "such a client does not run a gate either" {
+  write_service web "$run_flags --label=isolated=true web:1" "$isolated; gate=(gate) gate_image=web:1"
+  docker fake info ClientVersion 29.5.2
+  web --break-lock
+  assert_output 'cannot pass'
+  refute_called 'docker run *'
 }
 
 @test "the status names each recorded connection, and does not fail" {

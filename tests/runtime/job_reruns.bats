@@ -29,13 +29,23 @@ setup_file() {
 
 setup() { restore_host succeeded; }
 
-@test "a run that the Docker client could not identify to the firewall keeps the previous container" {
-  write_job 'is_isolated=yes; networks=(default); prepare_network() { :; }' --network=herd-shop
+@test "a Docker client that cannot identify the job to the firewall is refused before any change" {
+  local isolated='is_isolated=yes; networks=(default); prepare_network() { :; }; has_current_access() { :; }'
+  write_job "$isolated" --network=herd-shop
+  job
+  deployed=$(<"$files/definition")
   docker fake info ClientVersion 29.5.2
-  job --run
-  assert_status 2
-  assert_output 'the Docker client 29.5.2 cannot pass'
-  refute_called 'docker rm *'
+  job
+  assert_status 0 # it need not run again
+
+  write_job "$isolated" '--network=herd-shop --env=A=2'
+  for option in '' --dry-run --run; do
+    job ${option:+"$option"}
+    assert_status 2
+    assert_output 'the Docker client 29.5.2 cannot pass'
+    refute_called 'docker rm *'
+    assert_equal "$deployed" "$(<"$files/definition")"
+  done
 }
 
 check_guard() { # FLAG OPTION ARGUMENTS

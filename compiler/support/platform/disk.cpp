@@ -91,9 +91,8 @@ Result<Directory> Directory::make_below(const std::string& path) const {
   const auto parent = make_below(parent_path(path));
   if (!parent) return parent.failure();
   const auto status = parent->create_directory(base_name(path), 0755);
-  if (!status && status.failure().error_number != EEXIST) {
-    return status.failure();  // another thread may be faster
-  }
+  // Another thread may have created it meanwhile.
+  if (!status && status.failure().error_number != EEXIST) return status.failure();
   return open_below(path);
 }
 

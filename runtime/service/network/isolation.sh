@@ -55,28 +55,23 @@ require_own_identity() {
 
 # Exits if the firewall could not identify a new container by those flags.
 require_identity_support() {
-  local engine client
+  local REPLY
   [[ -n $is_isolated ]] || return 0
   require_own_identity
-  require_engine_field Version
-  engine=$REPLY
-  is_older "$engine" 25 || return 0
-
-  ((${#networks[@]} <= 1)) ||
+  if ((${#networks[@]} > 1)) && require_engine_field Version && is_older "$REPLY" 25; then
     die "$could_not_run" "to be identified by the firewall, a container on several networks needs Docker 25, but" \
-      "this host has $engine; nothing was changed"
-  # A newer client sends the address in a field that this engine ignores. Since version 29, it does not even warn.
-  client=$(docker_client_version) || die_without_docker 'the client cannot tell its version'
-  is_older "$client" 25 ||
-    die "$could_not_run" "the firewall identifies this container by its MAC address, which the Docker client $client" \
-      "cannot pass to the engine $engine; install the same version of both. Nothing was changed"
+      "this host has $REPLY; nothing was changed"
+  fi
+  require_mac_addresses
 }
 
 # helper_flags ARRAY_NAME: appends the flags for a temporary container that does not get those of the service.
 helper_flags() {
   local -n helper=$1
+  [[ -n $is_isolated ]] || return 0
+  require_mac_addresses
   identity_flags "$1" temporary
-  helper+=(${is_isolated:+--cap-drop=NET_RAW})
+  helper+=(--cap-drop=NET_RAW)
 }
 
 # has_identity ID: tests whether an inspected container is still on all networks where it needs its MAC address.

@@ -207,6 +207,7 @@ may_be_damaged() {
 # Calling the Docker client.
 
 docker_has_responded=''
+has_mac_addresses=''           # set once require_mac_addresses has passed
 declare -gA docker_settings=() # the results of docker_setting
 engine_pid=''                  # the process of dockerd that they describe, if it is known
 
@@ -275,6 +276,19 @@ require_docker() {
   local REPLY
   [[ -z $docker_has_responded ]] || return 0
   require_engine_field Version
+}
+
+# Exits unless `--mac-address` works. A client from version 25 sends it in a field that an older engine ignores, and
+# since version 29 it does not even warn.
+require_mac_addresses() {
+  local REPLY client
+  [[ -z $has_mac_addresses ]] || return 0
+  require_engine_field Version
+  if is_older "$REPLY" 25 && client=$(docker_client_version) && ! is_older "$client" 25; then
+    die "$could_not_run" "the firewall identifies a container by its MAC address, which the Docker client $client" \
+      "cannot pass to the engine $REPLY; install the same version of both"
+  fi
+  has_mac_addresses=yes
 }
 
 # Waits for an engine that is restarting. Fails after a minute.

@@ -571,6 +571,9 @@ decide_job() {
   fi
 }
 
+# Exits if the job needs a new container, now or for its next run, and this host cannot create it.
+require_possible_action() { [[ $job_action == keep ]] || require_identity_support; }
+
 # Tests whether --init-volume names one of the job's volumes.
 has_given_up_volume() {
   local storage
@@ -780,7 +783,6 @@ lock_run() {
 # create_job_container [FLAG...]: replaces the container with one that has not been started.
 create_job_container() {
   local name
-  require_identity_support
   if exists "$service"; then
     name=${container[${id_of[$service]}.name]}
     if [[ $run_state == service ]]; then
@@ -1011,6 +1013,7 @@ deploy_job() {
     await_earlier_run
   fi
   decide_job
+  require_possible_action
   log_action "$job_action"
   record_volumes rename
   if is_success_temporary && [[ $job_action == run ]]; then
@@ -1097,6 +1100,7 @@ run_job_now() {
   inspect_run
   if [[ $run_state != running ]]; then
     finish_run
+    require_identity_support
     update_job_inputs
   elif ((${#further_args[@]} > 0)); then
     die "$waiting" "job $service is already running"
@@ -1117,6 +1121,7 @@ plan_job() {
   require_usable_external_data
   log_missing_volumes
   decide_job
+  require_possible_action
   log_action "$job_action"
 }
 
@@ -1141,9 +1146,11 @@ describe_job_state() {
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
     require_data_in_place
     require_usable_external_data
-    require_identity_support
   fi
   decide_job
+  if [[ -n ${HERD_SECRETS-} ]]; then
+    require_possible_action
+  fi
   report_string health "$(print_job_health)"
   if [[ $run_state == running ]]; then
     report_flag running
