@@ -55,7 +55,8 @@ edit_example 'proxy edge {' 'proxy edge {
 adapt_example
 expect 0 workstation herdc secret generate
 deploy_example playbook
-expect 0 ops100 docker exec shop-db psql --command "create table notes as select 'a row' as text" shop
+expect 0 ops100 docker exec shop-db psql --command \
+  "create table notes as select 'a row' as text; grant select on notes to shop" shop
 for host in "${machines[@]}"; do
   assert_equal "the app's page on $host" "first version: a row" "$(route "$host" shop /)"
 done
