@@ -3,8 +3,9 @@
 
 cipher() { in_jail sqlcipher -bail -cmd "PRAGMA key = 'secret'" "/data/$1" "${@:2}" | grep -vx ok; } # NAME [SQL]
 
+# A writer that waited for a busy disk would leave the files unchanged for long enough to copy them.
 write_forever() { # NAME
-  exec chroot "$jail" sqlcipher -cmd "PRAGMA key = 'secret'" "/data/$1" \
+  exec chroot "$jail" sqlcipher -cmd "PRAGMA key = 'secret'; PRAGMA synchronous = OFF" "/data/$1" \
     < <(yes 'BEGIN; INSERT INTO rows DEFAULT VALUES; UPDATE ballast SET value = randomblob(500); COMMIT;')
 }
 has_changed() { [[ $volume/$1 -nt $WORK/started ]]; } # NAME
