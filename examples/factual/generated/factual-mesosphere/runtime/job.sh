@@ -572,7 +572,11 @@ decide_job() {
 }
 
 # Exits if the job needs a new container, now or for its next run, and this host cannot create it.
-require_possible_action() { [[ $job_action == keep ]] || require_identity_support; }
+require_possible_action() {
+  if [[ $job_action != keep ]]; then
+    require_identity_support
+  fi
+}
 
 # Tests whether --init-volume names one of the job's volumes.
 has_given_up_volume() {
