@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Orphans: the containers of this deployment whose service is no longer declared for this host.
-import common/lists common/messages common/paths common/report common/this_host docker/containers host/adoptions
-import host/firewall host/inventory host/isolation host/ownership host/timers service/container/containers
-import service/container/options service/container/settings service/network/names service/gate service/removal
+import common/lists common/messages common/paths common/report common/this_host docker/client docker/containers
+import host/adoptions host/firewall host/inventory host/isolation host/ownership host/timers
+import service/container/containers service/container/options service/container/settings service/network/names
+import service/gate service/removal
 
 # handle_orphans list|prune ONLY DECLARED...: lists the orphans, or removes them unless this is a dry run. ONLY limits
 # that to one service, unless it is empty. DECLARED are the services of this host. Returns the worst status.
