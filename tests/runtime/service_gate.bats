@@ -130,6 +130,8 @@ check_broken() { # STATE IS_BROKEN
     health=unhealthy                                      | yes
     health=healthy                                        | no
     health=starting $recently                             | no
+    health=starting $recently restarts=1                  | yes
+    health=healthy $recently restarts=1                   | no
     health=starting $recently restarts=3                  | yes
     health=starting $recently restarts=3 state=restarting | yes
 END
