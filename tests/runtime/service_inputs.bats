@@ -223,6 +223,8 @@ templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--pa
   clear_docker_rules
 
   write_file "$HERD_SECRETS/password" 'p@ss' # a part of the previous one
+  web --json --dry-run
+  assert_output '"changed_secrets":["password"]'
   fail_docker --nth=1 'start *'
   on_docker 'logs *' 'echo "tried p@ss word and p%40ss"'
   web

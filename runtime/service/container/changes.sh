@@ -3,7 +3,7 @@
 import common/messages docker/flags
 
 changes=()         # such as "memory: 256m -> 384m"
-changed_secrets=() # the names of the secrets whose files are among those changes
+changed_secrets=() # the names of the secrets that are among those changes
 
 forget_changes() { changes=() changed_secrets=(); }
 

@@ -250,7 +250,7 @@ find_input_changes() {
 # add_input_change 'KIND NAME' HOW MARK: MARK is `startup` or empty.
 add_input_change() {
   add_change "$1: $2"
-  if [[ ${1%% *} == secret ]]; then
+  if [[ ${1%% *} == ?(env-)secret ]]; then
     add_changed_secret "${1#* }"
   fi
   if [[ -n $3 ]]; then

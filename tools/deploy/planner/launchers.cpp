@@ -67,11 +67,24 @@ class LauncherPlanner {
   /// just because this deployment has yet to start or repair it. For an external one, that is an error.
   void plan_uncompared(const Launcher& launcher, const std::string& reason) {
     if (launcher.is_local) return draft_.plan.refusals.push_back(launcher.name + ": " + reason);
-    launch(launcher).details.push_back(reason);
+    launch(launcher).details.push_back(
+        awaits_secrets(launcher) ? "it can be compared only once the scheduler has its new secrets" : reason);
     if (scope_.prune) {
       note(fmt::format("the apps and jobs on {} could not be listed; deploy again to prune them",
                        launcher.name));
     }
+  }
+
+  /// Returns whether the launcher may have a login that its scheduler gets only from this deployment.
+  bool awaits_secrets(const Launcher& launcher) const {
+    return std::ranges::any_of(draft_.steps, [&](const Step& step) {
+      const auto* update = step.as<UpdateService>();
+      if (update == nullptr) return false;
+      const bool is_asked = step.name() == launcher.name ||
+                            (update->service->is_marathon && schema::traits_of(launcher.engine).uses_mesos);
+      const auto* line = draft_.find<ServiceReport>(step.host, step.name());
+      return is_asked && line != nullptr && line->running && !line->changed_secrets.empty();
+    });
   }
 
   void plan_workload(const Launcher& launcher, const WorkloadReport& line) {

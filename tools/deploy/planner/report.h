@@ -101,7 +101,7 @@ struct ServiceReport : Report {
   ReportedVolumes abandons, emptied;
   ReportedReferences endpoints, missing_images;
   Strings blockers;
-  Strings changed_secrets;  ///< those whose files are new, changed or gone since it last loaded them
+  Strings changed_secrets;  ///< those that are new, changed or gone since it last loaded them
 };
 
 /// A container on the host, which need not be declared. `resource` is its name.

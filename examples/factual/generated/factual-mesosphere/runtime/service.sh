@@ -4617,6 +4617,9 @@ is_broken() {
   is_in_service "$id" || return 1
   if is_crashing "$id"; then
     ! is_running "$id" || [[ $health != healthy ]]
+  elif [[ $health == starting ]]; then
+    # A program that starts slowly would take longer than --wait to show a crash loop.
+    ((${container[$id.restarts]} > 0))
   else
     [[ $health == unhealthy && ${container[$id.health]} == unhealthy ]]
   fi
