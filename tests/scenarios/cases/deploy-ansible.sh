@@ -95,7 +95,7 @@ log "refusals"
 cp -r "$source" "$home/staging"
 printf 'environment production {}\nenvironment staging {}\nallow HERD4208 because "a test"\n' \
   >>"$home/staging/cluster.herd"
-expect 0 workstation herdc build --quiet --env staging /root/staging/cluster.herd
+expect 0 workstation herdc build --quiet --images --build-network host --env staging /root/staging/cluster.herd
 refused --status 2 "belongs to cluster e2e" "${playbook[@]/generated\/e2e//root/staging/generated/e2e-staging}"
 [[ $output != *"(item=None)"* ]] || fail "a foreign deployment sent its files"
 
