@@ -175,7 +175,7 @@ enter_gate() {
 
 # keeps_failing_requests ID: Docker has no result for a check by request, so this tries for longer than an election.
 keeps_failing_requests() {
-  local id=$1 election_seconds=20
+  local id=$1
   [[ $health == unhealthy ]] && request_check_of "$id" && ! wait_until "$election_seconds" passes_check "$id"
 }
 

@@ -19,7 +19,8 @@ readonly max_retry_seconds=10 # after this time, a `command` that has failed is 
 readonly default_check_timeout=30 default_check_retries=3 # those of Docker
 readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
-readonly max_check_delay=3 # a longer `ready` would only keep a healthy container waiting
+readonly election_seconds=20 # for how long a member that works may fail its check
+readonly max_check_delay=3   # a longer `ready` would only keep a healthy container waiting
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
@@ -135,7 +136,7 @@ is_broken() {
     ! is_running "$id" || [[ $health != healthy ]]
   elif [[ $health == starting ]]; then
     # A program that starts slowly would take longer than --wait to show a crash loop.
-    ((${container[$id.restarts]} > 0))
+    ((${container[$id.restarts]} > 0)) && seconds_since "${container[$id.started]}" && ((REPLY >= election_seconds))
   else
     [[ $health == unhealthy && ${container[$id.health]} == unhealthy ]]
   fi

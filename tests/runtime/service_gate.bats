@@ -130,10 +130,24 @@ check_broken() { # STATE IS_BROKEN
     health=unhealthy                                      | yes
     health=healthy                                        | no
     health=starting $recently                             | no
-    health=starting $recently restarts=1                  | yes
-    health=healthy $recently restarts=1                   | no
     health=starting $recently restarts=3                  | yes
     health=starting $recently restarts=3 state=restarting | yes
+END
+}
+
+check_after_crash() { # HEALTH SECONDS IS_BROKEN
+  docker fake set web "health=$1" restarts=1 "started=$(date --utc --date="$2 seconds ago" +%FT%T.0Z)"
+  web --status --json
+  assert_equal "$3" "$(jq -r 'if .broken then "yes" else "no" end' <<<"$stdout")"
+}
+
+@test "a member that has crashed once is broken only if it stays down for longer than an election" {
+  write_service web "$run_flags --env=FAKE=unhealthy --health-start-period=120s checked:1" "$gated"
+  web --wait=0 --skip-gate=web
+  each_row check_after_crash <<'END'
+    starting | 0  | no
+    starting | 25 | yes
+    healthy  | 25 | no
 END
 }
 

@@ -92,7 +92,7 @@ TEST_CASE("a running proxy gets a new password for Marathon directly after Marat
 TEST_CASE("a scheduler that refuses a login which it has yet to get is no reason for advice") {
   Shop shop(1);
   shop.cluster.launchers = {{.name = "db", .engine = "marathon", .hosts = {"h1"}}};
-  shop.add<LauncherReport>("h1", "db").error = "access denied";
+  shop.add<LauncherReport>("h1", "db").error = "denied; pass a login";
   auto& line = shop.report("h1", "db", Action::replace);
   const bool changes_login = GENERATE(false, true);
   if (changes_login) line.changed_secrets = {"login"};
@@ -101,7 +101,7 @@ TEST_CASE("a scheduler that refuses a login which it has yet to get is no reason
       std::ranges::find_if(plan.stages, [](const Stage& stage) { return stage[0].is<Launch>(); });
   REQUIRE(launch != plan.stages.end());
   CHECK(launch->front().details.at(0) ==
-        (changes_login ? "it can be compared only once the scheduler has its new secrets" : "access denied"));
+        (changes_login ? "denied; the scheduler has yet to get its new secrets" : "denied; pass a login"));
 }
 
 TEST_CASE("the images of an updated app are new unless its launcher says that it keeps them") {

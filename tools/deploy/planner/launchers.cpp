@@ -67,8 +67,9 @@ class LauncherPlanner {
   /// just because this deployment has yet to start or repair it. For an external one, that is an error.
   void plan_uncompared(const Launcher& launcher, const std::string& reason) {
     if (launcher.is_local) return draft_.plan.refusals.push_back(launcher.name + ": " + reason);
+    const auto cause = reason.substr(0, reason.find(';'));  // without the launcher's advice
     launch(launcher).details.push_back(
-        awaits_secrets(launcher) ? "it can be compared only once the scheduler has its new secrets" : reason);
+        awaits_secrets(launcher) ? cause + "; the scheduler has yet to get its new secrets" : reason);
     if (scope_.prune) {
       note(fmt::format("the apps and jobs on {} could not be listed; deploy again to prune them",
                        launcher.name));
@@ -83,7 +84,7 @@ class LauncherPlanner {
       const bool is_asked = step.name() == launcher.name ||
                             (update->service->is_marathon && schema::traits_of(launcher.engine).uses_mesos);
       const auto* line = draft_.find<ServiceReport>(step.host, step.name());
-      return is_asked && line != nullptr && line->running && !line->changed_secrets.empty();
+      return is_asked && line != nullptr && !line->changed_secrets.empty();
     });
   }
 

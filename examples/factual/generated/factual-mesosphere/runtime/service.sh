@@ -1187,7 +1187,7 @@ die_of_damaged_copy() {
 # The list of differences between the host and the script, which explains an action to the user.
 
 changes=()         # such as "memory: 256m -> 384m"
-changed_secrets=() # the names of the secrets whose files are among those changes
+changed_secrets=() # the names of the secrets that are among those changes
 
 forget_changes() { changes=() changed_secrets=(); }
 
@@ -1801,7 +1801,7 @@ find_input_changes() {
 # add_input_change 'KIND NAME' HOW MARK: MARK is `startup` or empty.
 add_input_change() {
   add_change "$1: $2"
-  if [[ ${1%% *} == secret ]]; then
+  if [[ ${1%% *} == ?(env-)secret ]]; then
     add_changed_secret "${1#* }"
   fi
   if [[ -n $3 ]]; then
@@ -4503,7 +4503,8 @@ readonly max_retry_seconds=10 # after this time, a `command` that has failed is 
 readonly default_check_timeout=30 default_check_retries=3 # those of Docker
 readonly default_image_start_period=30                    # by default, Docker runs its first check after this time
 readonly brief_trial_seconds=10
-readonly max_check_delay=3 # a longer `ready` would only keep a healthy container waiting
+readonly election_seconds=20 # for how long a member that works may fail its check
+readonly max_check_delay=3   # a longer `ready` would only keep a healthy container waiting
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
@@ -4619,7 +4620,7 @@ is_broken() {
     ! is_running "$id" || [[ $health != healthy ]]
   elif [[ $health == starting ]]; then
     # A program that starts slowly would take longer than --wait to show a crash loop.
-    ((${container[$id.restarts]} > 0))
+    ((${container[$id.restarts]} > 0)) && seconds_since "${container[$id.started]}" && ((REPLY >= election_seconds))
   else
     [[ $health == unhealthy && ${container[$id.health]} == unhealthy ]]
   fi
@@ -5009,7 +5010,7 @@ enter_gate() {
 
 # keeps_failing_requests ID: Docker has no result for a check by request, so this tries for longer than an election.
 keeps_failing_requests() {
-  local id=$1 election_seconds=20
+  local id=$1
   [[ $health == unhealthy ]] && request_check_of "$id" && ! wait_until "$election_seconds" passes_check "$id"
 }
 
